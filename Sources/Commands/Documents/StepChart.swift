@@ -21,18 +21,16 @@ struct StepChart: Hashable, Sendable {
     /// - Parameter steps: without cycles.
     init(_ steps: [Step]) {
         let graph = StepGraph(steps)
-        let upstream = steps.map { graph.upstream(of: $0.id) }
+        let places = Dictionary(zip(steps.map(\.id), steps.indices), uniquingKeysWith: { first, _ in first })
+        let order = graph.sorted.compactMap { places[$0] }.map { steps[$0] }
         var columns: [StepID: Int] = [:]
-        // What a step needs has fewer steps before it.
-        let order = steps.indices.sorted { upstream[$0].count < upstream[$1].count }
-        for index in order {
-            columns[steps[index].id] = (steps[index].needs.compactMap { columns[$0] }.max() ?? -1) + 1
-        }
+        for step in order { columns[step.id] = (step.needs.compactMap { columns[$0] }.max() ?? -1) + 1 }
         // Right beside the first that needs it: short arrows cross no boxes.
-        for index in order.reversed() {
-            let id = steps[index].id
-            let next = steps.filter { $0.needs.contains(id) }.compactMap { columns[$0.id] }.min()
-            columns[id] = next.map { $0 - 1 } ?? columns[id]
+        var latest: [StepID: Int] = [:]
+        for step in order.reversed() {
+            let column = latest[step.id] ?? columns[step.id] ?? 0
+            columns[step.id] = column
+            for need in step.needs { latest[need] = min(latest[need] ?? column, column - 1) }
         }
         var heights: [Int: Int] = [:]
         boxes = steps.map { step in
@@ -41,8 +39,8 @@ struct StepChart: Hashable, Sendable {
             return Box(name: step.id.rawValue, column: column, row: heights[column] ?? 0)
         }
         arrows = steps.enumerated().flatMap { index, step in
-            step.needs.filter { need in !step.needs.contains { graph.upstream(of: $0).contains(need) } }
-                .compactMap { need in steps.firstIndex { $0.id == need } }
+            let implied = step.needs.count > 1 ? graph.upstream(of: step.needs) : []
+            return step.needs.filter { !implied.contains($0) }.compactMap { places[$0] }
                 .map { Arrow(from: $0, to: index) }
         }
     }

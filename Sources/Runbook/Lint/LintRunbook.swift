@@ -5,45 +5,40 @@ struct LintRunbook: Sendable {
     let scenario: Scenario
     let path: PlanPath
     let graph: StepGraph
+    let steps: [(step: Step, path: PlanPath)]
+    private let byKind: [StepKind?: [(step: Step, path: PlanPath)]]
+    private let byName: [StepID: Step]
 
     init(_ scenario: Scenario) {
+        let path = PlanPath.root["scenarios"][scenario.id]
         self.scenario = scenario
-        path = PlanPath.root["scenarios"][scenario.id]
+        self.path = path
         graph = StepGraph(scenario.runbook)
+        steps = scenario.runbook.enumerated().map { ($1, path["runbook"][$0]) }
+        byKind = Dictionary(grouping: steps, by: \.step.action.uses.kind)
+        byName = Dictionary(scenario.runbook.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
     }
 
-    var steps: [(step: Step, path: PlanPath)] {
-        scenario.runbook.enumerated().map { ($1, path["runbook"][$0]) }
-    }
-
-    func steps(_ kind: StepKind) -> [(step: Step, path: PlanPath)] {
-        steps.filter { $0.step.action.uses.kind == kind }
-    }
+    func steps(_ kind: StepKind) -> [(step: Step, path: PlanPath)] { byKind[kind] ?? [] }
 
     func steps(_ kind: AgentStep) -> [(step: Step, path: PlanPath)] { steps(.agent(kind)) }
 
     func steps(_ kind: ControllerStep) -> [(step: Step, path: PlanPath)] { steps(.controller(kind)) }
 
-    func step(_ id: StepID) -> Step? { scenario.runbook.first { $0.id == id } }
+    func step(_ id: StepID) -> Step? { byName[id] }
 
     /// The actions of its steps and what undoes them.
     var uses: [LintUse] {
         steps.flatMap { step, path in
-            let upstream = graph.upstream(of: step.id)
             let action = LintUse(
                 step.action.uses,
                 step.action.with,
                 at: path,
-                templates: .step(self, upstream: upstream)
+                templates: .step(self, after: step.needs)
             )
-            let compensation = step.compensation.map { action in
-                LintUse(
-                    action.uses,
-                    action.with,
-                    at: path["compensate"],
-                    // What undoes a step knows what the step gave.
-                    templates: .step(self, upstream: upstream.union([step.id]))
-                )
+            // What undoes a step knows what the step gave.
+            let compensation = step.compensation.map {
+                LintUse($0.uses, $0.with, at: path["compensate"], templates: .step(self, after: [step.id]))
             }
             return [action] + [compensation].compactMap { $0 }
         }

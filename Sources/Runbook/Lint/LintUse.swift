@@ -6,8 +6,8 @@ struct LintUse: Sendable {
     enum Templates: Sendable {
         case none
         case check
-        /// In a step, with the steps that have ended before it for certain.
-        case step(LintRunbook, upstream: Set<StepID>)
+        /// In a step, which comes after these and all that they need.
+        case step(LintRunbook, after: [StepID])
     }
 
     let noun: String

@@ -6,24 +6,26 @@ package struct CriticalPath: Hashable, Sendable {
     package private(set) var steps: [StepID] = []
     package private(set) var length = Duration.zero
 
-    private init() {}
+    /// The longest way up to the end of a step, and the step before it there.
+    private typealias Way = (length: Duration, before: StepID?)
 
     package init(through steps: [Step], taking duration: (Step) -> Duration) {
-        let graph = StepGraph(steps)
-        // What needs more comes later in this order, so that each finds the ways to its needs.
-        let order = steps.sorted { graph.upstream(of: $0.id).count < graph.upstream(of: $1.id).count }
-        var ways: [StepID: CriticalPath] = [:]
-        for step in order {
-            var way = Self.longest(of: step.needs.compactMap { ways[$0] })
-            way.steps.append(step.id)
-            way.length += duration(step)
-            ways[step.id] = way
+        let named = Dictionary(steps.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
+        var ways: [StepID: Way] = [:]
+        for step in StepGraph(steps).sorted.compactMap({ named[$0] }) {
+            let way = Self.longest(to: step.needs, in: ways)
+            ways[step.id] = (way.length + duration(step), way.before)
         }
-        self = Self.longest(of: steps.compactMap { ways[$0.id] })
+        let whole = Self.longest(to: steps.map(\.id), in: ways)
+        length = whole.length
+        self.steps = whole.before.map { sequence(first: $0) { ways[$0]?.before }.reversed() } ?? []
     }
 
     /// Of equal ones the first.
-    private static func longest(of ways: [CriticalPath]) -> CriticalPath {
-        ways.reduce(CriticalPath()) { $1.length > $0.length || $0.steps.isEmpty ? $1 : $0 }
+    private static func longest(to ends: [StepID], in ways: [StepID: Way]) -> Way {
+        ends.reduce((.zero, nil)) { longest, end in
+            guard let way = ways[end], way.length > longest.length || longest.before == nil else { return longest }
+            return (way.length, end)
+        }
     }
 }

@@ -13,9 +13,8 @@ extension Scenario {
         }
         let graph = StepGraph(runbook)
         let dnsSteps = runbook.filter { $0.action.controllerStep == .dnsFailover }.map(\.id)
-        let first = runbook.firstIndex { step in
-            dnsSteps.contains(step.id) && graph.upstream(of: step.id).isDisjoint(with: dnsSteps)
-        }
+        let later = graph.downstream(of: dnsSteps)
+        let first = runbook.firstIndex { dnsSteps.contains($0.id) && !later.contains($0.id) }
         let step = Step(
             id: freeName,
             action: Action(uses: Use(.activate)),
@@ -34,9 +33,8 @@ extension Scenario {
 
     /// All but those that make other servers standbys, which may take hours, or tell people, and that nothing else needs.
     private var stepsForClients: [Step] {
-        let graph = StepGraph(runbook)
         let own = runbook.filter { !$0.action.isNothingToClients }.map(\.id)
-        let needed = own.reduce(into: Set(own)) { $0.formUnion(graph.upstream(of: $1)) }
+        let needed = StepGraph(runbook).upstream(of: own).union(own)
         return runbook.filter { needed.contains($0.id) }
     }
 

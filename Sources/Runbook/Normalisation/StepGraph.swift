@@ -3,42 +3,70 @@ import Domain
 /// The order of a runbook's steps, as their `needs` say.
 ///
 /// It copes with unknown names and cycles, because plans are read before they are checked. Of
-/// two steps with one name the first counts.
+/// two steps with one name the first counts. Each answer may walk the whole runbook: ask for many steps at once, not for each.
 package struct StepGraph: Sendable {
     private let needs: [StepID: [StepID]]
+    private let neededBy: [StepID: [StepID]]
     private let order: [StepID]
 
     package init(_ steps: [Step]) {
-        needs = Dictionary(steps.map { ($0.id, $0.needs) }, uniquingKeysWith: { first, _ in first })
-        order = steps.map(\.id)
+        var (needs, neededBy, order) = ([StepID: [StepID]](), [StepID: [StepID]](), [StepID]())
+        for step in steps where needs[step.id] == nil {
+            needs[step.id] = step.needs
+            for need in step.needs { neededBy[need, default: []].append(step.id) }
+            order.append(step.id)
+        }
+        (self.needs, self.neededBy, self.order) = (needs, neededBy, order)
     }
 
     /// Every step that must have ended before this one may start.
-    package func upstream(of step: StepID) -> Set<StepID> {
+    package func upstream(of step: StepID) -> Set<StepID> { upstream(of: [step]) }
+
+    /// Every step that one of these waits for.
+    package func upstream(of steps: [StepID]) -> Set<StepID> { Self.reached(from: steps, by: needs) }
+
+    /// Every step that waits for one of these.
+    package func downstream(of steps: [StepID]) -> Set<StepID> { Self.reached(from: steps, by: neededBy) }
+
+    private static func reached(from steps: [StepID], by ways: [StepID: [StepID]]) -> Set<StepID> {
         var found: Set<StepID> = []
-        var open = needs[step] ?? []
+        var open = steps.flatMap { ways[$0] ?? [] }
         while let next = open.popLast() {
-            if found.insert(next).inserted { open += needs[next] ?? [] }
+            if found.insert(next).inserted { open += ways[next] ?? [] }
         }
         return found
     }
 
-    /// The steps that no other needs, in the order of the runbook.
-    package var last: [StepID] {
-        let needed = Set(needs.values.joined())
-        return order.filter { !needed.contains($0) }
+    /// Each step after all that it needs. Those in a cycle, and behind one, are missing.
+    package var sorted: [StepID] {
+        var waiting = needs.mapValues { $0.count { needs[$0] != nil } }
+        var sorted = order.filter { waiting[$0] == 0 }
+        var index = 0
+        while index < sorted.count {
+            for next in neededBy[sorted[index]] ?? [] {
+                waiting[next, default: 0] -= 1
+                if waiting[next] == 0 { sorted.append(next) }
+            }
+            index += 1
+        }
+        return sorted
     }
+
+    /// The steps that no other needs, in the order of the runbook.
+    package var last: [StepID] { order.filter { neededBy[$0] == nil } }
 
     /// The steps of one cycle, each needing the next and the last the first; `nil` if there is none.
     package var cycle: [StepID]? {
-        guard let start = order.first(where: { upstream(of: $0).contains($0) }) else { return nil }
-        var path = [start]
-        while let next = needs[path[path.count - 1]]?.first(where: { $0 == start || upstream(of: $0).contains(start) })
-        {
-            if next == start { return path }
-            guard !path.contains(next) else { return Array(path[(path.firstIndex(of: next) ?? 0)...]) }
-            path.append(next)
+        let stuck = Set(order).subtracting(sorted)
+        var (path, places) = ([StepID](), [StepID: Int]())
+        // Each of them needs another one, so the walk comes back to where it has been.
+        var next = order.first(where: stuck.contains)
+        while let step = next {
+            if let place = places[step] { return Array(path[place...]) }
+            places[step] = path.count
+            path.append(step)
+            next = needs[step]?.first(where: stuck.contains)
         }
-        return path
+        return nil
     }
 }

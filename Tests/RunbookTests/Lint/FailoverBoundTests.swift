@@ -86,7 +86,10 @@ import Testing
         ]
         #expect(RunbookBound(steps).longest == .seconds(40))
         #expect(RunbookBound(steps).waitsForPeople)
-        #expect(RunbookBound([step("a", 1, needs: ["b"]), step("b", 1, needs: ["a"])]).longest >= .seconds(1))
+        #expect(
+            RunbookBound([step("a", 1, needs: ["b"]), step("b", 1, needs: ["a"])]).longest == .zero,
+            "a cycle never runs"
+        )
         #expect(RunbookBound([]).longest == .zero)
     }
 }

@@ -16,6 +16,17 @@ import Testing
         #expect(graph.cycle == nil)
     }
 
+    @Test func downstreamHasAllStepsThatWaitForOneOfThem() {
+        let graph = graph(["a": [], "b": ["a"], "c": ["b", "x"], "d": ["a"], "e": []])
+        #expect(graph.downstream(of: ["b", "x"]) == ["c"])
+        #expect(graph.downstream(of: ["a", "e"]) == ["b", "c", "d"])
+    }
+
+    @Test func sortedStepsComeAfterTheirNeedsAndLeaveCyclesOut() {
+        let graph = graph(["c": ["b", "b", "x"], "b": ["a"], "a": [], "y": ["z"], "z": ["y"], "w": ["z"]])
+        #expect(graph.sorted == ["a", "b", "c"])
+    }
+
     static let cycles: [(KeyValuePairs<StepID, [StepID]>, Set<StepID>)] = [
         (["a": ["a"]], ["a"]),
         (["a": ["b"], "b": ["a"]], ["a", "b"]),

@@ -19,7 +19,7 @@ struct ConditionRule: LintRule {
         _ context: LintContext
     ) -> [Finding] {
         guard let text = step.condition else { return [] }
-        let templates = LintUse.Templates.step(runbook, upstream: runbook.graph.upstream(of: step.id))
+        let templates = LintUse.Templates.step(runbook, after: step.needs)
         do {
             return try Condition(text).paths.compactMap { $0.finding(in: templates, at: path, context) }
         } catch {

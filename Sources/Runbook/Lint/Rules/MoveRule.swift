@@ -62,10 +62,8 @@ struct MoveRule: LintRule {
     private func hooks(beside runbook: LintRunbook) -> [Finding] {
         let hooks = runbook.steps(.hook).map(\.step).filter { $0.action.with.path("region") == .region(.target) }
         return runbook.steps(.dnsFailover).compactMap { step, path in
-            let earlier = runbook.graph.upstream(of: step.id)
-            let beside = hooks.map(\.id).filter { hook in
-                !earlier.contains(hook) && !runbook.graph.upstream(of: hook).contains(step.id)
-            }
+            let ordered = runbook.graph.upstream(of: step.id).union(runbook.graph.downstream(of: [step.id]))
+            let beside = hooks.map(\.id).filter { !ordered.contains($0) }
             guard !beside.isEmpty else { return nil }
             let names = beside.map(\.rawValue).joined(separator: ", ")
             let message = "clients may arrive before \(names) has ended; add \(names) to its needs"

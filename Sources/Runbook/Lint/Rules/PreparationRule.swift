@@ -55,10 +55,10 @@ struct PreparationRule: LintRule {
         let (steps, graph) = (runbook.scenario.runbook, runbook.graph)
         let mayPromote = context.mayPromoteByHook(in: runbook)
         let able = Set(steps.filter { $0.prepares == true || $0.couldPrepare(mayPromote: mayPromote) }.map(\.id))
-        let awaited = steps.filter(\.action.needsFence).reduce(into: Set()) { $0.formUnion(graph.upstream(of: $1.id)) }
+        let awaited = graph.upstream(of: steps.filter(\.action.needsFence).map(\.id))
+        let held = graph.downstream(of: steps.map(\.id).filter { !able.contains($0) })
         let names = steps.filter { step in
-            step.prepares != true && able.contains(step.id) && awaited.contains(step.id)
-                && graph.upstream(of: step.id).isSubset(of: able)
+            step.prepares != true && able.contains(step.id) && awaited.contains(step.id) && !held.contains(step.id)
         }.map(\.id.rawValue)
         guard !names.isEmpty else { return [] }
         let message = """

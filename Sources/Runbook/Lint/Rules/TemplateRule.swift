@@ -31,7 +31,7 @@ extension TemplatePath {
         switch templates {
         case .none: Finding(.error, .badTemplate, at: place, "{{\(self)}} cannot be used here; write the value")
         case .check: inCheck(at: place, context)
-        case .step(let runbook, let upstream): inStep(runbook, upstream, at: place, context)
+        case .step(let runbook, let earlier): inStep(runbook, earlier, at: place, context)
         }
     }
 
@@ -48,7 +48,7 @@ extension TemplatePath {
 
     private func inStep(
         _ runbook: LintRunbook,
-        _ upstream: Set<StepID>,
+        _ earlier: [StepID],
         at place: PlanPath,
         _ context: LintContext
     ) -> Finding? {
@@ -65,17 +65,17 @@ extension TemplatePath {
                 let message = "step \(id) declares no output \(name); \(remedy)"
                 return Finding(.error, .unknownOutput, at: place, message)
             }
-            return step(id, runbook, upstream, at: place)
-        case .ending(let id, _): return step(id, runbook, upstream, at: place)
+            return step(id, runbook, earlier, at: place)
+        case .ending(let id, _): return step(id, runbook, earlier, at: place)
         }
     }
 
-    private func step(_ id: StepID, _ runbook: LintRunbook, _ upstream: Set<StepID>, at place: PlanPath) -> Finding? {
+    private func step(_ id: StepID, _ runbook: LintRunbook, _ earlier: [StepID], at place: PlanPath) -> Finding? {
         guard runbook.step(id) != nil else {
             let remedy = id.rawValue.remedy(among: runbook.scenario.runbook.map(\.id.rawValue))
             return Finding(.error, .unknownStep, at: place, "{{\(self)}}: this runbook has no step \(id); \(remedy)")
         }
-        guard !upstream.contains(id) else { return nil }
+        guard !earlier.contains(id), !runbook.graph.upstream(of: earlier).contains(id) else { return nil }
         let message = "{{\(self)}}: step \(id) may still be running; add it to this step's needs"
         return Finding(.error, .notUpstream, at: place, message)
     }

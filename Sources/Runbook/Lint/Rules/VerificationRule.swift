@@ -10,8 +10,11 @@ extension FindingCode {
 struct VerificationRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap { runbook in
-            runbook.steps(.httpVerify).flatMap { step, path in
-                beside(step, at: path, runbook)
+            let moves = (runbook.steps(.hook) + runbook.steps(.postgres(.promote)) + runbook.steps(.dnsFailover))
+                .map(\.step.id)
+            let afterMove = runbook.graph.downstream(of: moves)
+            return runbook.steps(.httpVerify).flatMap { step, path in
+                (afterMove.contains(step.id) ? [] : beside(step, at: path, moves, runbook))
                     + (isPinned(step)
                         ? addresses(for: step, at: path, context)
                         : order(of: step, at: path, runbook, context))
@@ -20,13 +23,11 @@ struct VerificationRule: LintRule {
     }
 
     /// Where neither waits for the other, the order was probably forgotten.
-    private func beside(_ step: Step, at path: PlanPath, _ runbook: LintRunbook) -> [Finding] {
-        let earlier = runbook.graph.upstream(of: step.id)
-        let moves = (runbook.steps(.hook) + runbook.steps(.postgres(.promote)) + runbook.steps(.dnsFailover)).map(
-            \.step.id
-        )
-        let beside = moves.filter { !earlier.contains($0) && !runbook.graph.upstream(of: $0).contains(step.id) }
-        guard runbook.scenario.movesRegion, !beside.isEmpty, earlier.isDisjoint(with: moves) else { return [] }
+    private func beside(_ step: Step, at path: PlanPath, _ moves: [StepID], _ runbook: LintRunbook) -> [Finding] {
+        guard runbook.scenario.movesRegion, !moves.isEmpty else { return [] }
+        let later = runbook.graph.downstream(of: [step.id])
+        let beside = moves.filter { !later.contains($0) }
+        guard !beside.isEmpty else { return [] }
         let names = beside.map(\.rawValue).joined(separator: ", ")
         let message = "runs at the same time as \(names), and proves nothing about them; add \(names) to its needs"
         return [Finding(.warning, .verifyBesideMove, at: path["needs"], message)]
@@ -46,11 +47,11 @@ struct VerificationRule: LintRule {
         _ runbook: LintRunbook,
         _ context: LintContext
     ) -> [Finding] {
-        let upstream = runbook.graph.upstream(of: step.id)
         let moved = Set(runbook.steps(.dnsFailover).compactMap { $0.step.action.with.text("record") })
         let names = context.plan.dns.filter { moved.contains($0.id.rawValue) }.flatMap(\.records)
             .map { HostName.canonical($0.name) }
         guard let host = host(of: step), names.contains(host) else { return [] }
+        let upstream = runbook.graph.upstream(of: step.id)
         let isTargetVerified = runbook.steps(.httpVerify).contains { other, _ in
             upstream.contains(other.id) && (isPinned(other) || asksTarget(other))
         }
