@@ -35,6 +35,7 @@ struct WebLink: Sendable {
             }
             return try await channel.eventLoop.submit {
                 let pipeline = channel.pipeline.syncOperations
+                try pipeline.addHandler(BareLineFeeds())
                 try pipeline.addHTTPClientHandlers()
                 let timeout = TimeAmount.nanoseconds(max(connectLimit, .zero).nanoseconds)
                 let role = TLSRole.client(expecting: call.name)

@@ -34,6 +34,8 @@ package struct TLSConfiguration: Hashable, Sendable {
     /// A PEM file of revocation lists, each signed by a trusted authority; `nil` without revocation lists.
     package let revocationListFile: String?
     package let minimumVersion: Version
+    /// Whether each certificate of the trust file counts by itself, as with curl: also an intermediate authority, or the server's own.
+    var needsNoRoot = false
 
     /// Both sides show certificates of the cluster's own authority; TLS 1.3 only.
     package static func mutual(
@@ -51,7 +53,13 @@ package struct TLSConfiguration: Hashable, Sendable {
 
     /// A client of web servers, which checks the server's name; TLS 1.2 or newer.
     package static func web(trust: Trust = .system, identity: Identity? = nil) -> TLSConfiguration {
-        TLSConfiguration(identity: identity, trust: trust, revocationListFile: nil, minimumVersion: .tls12)
+        TLSConfiguration(
+            identity: identity,
+            trust: trust,
+            revocationListFile: nil,
+            minimumVersion: .tls12,
+            needsNoRoot: true
+        )
     }
 
     /// A web server for browsers, which show no certificate; TLS 1.2 or newer.

@@ -80,6 +80,7 @@ extension TLSFiles {
             try Self.each(trustPEM, in: file, with: { PEM_read_bio_X509($0, nil, nil, nil) }, free: X509_free) {
                 X509_STORE_add_cert(store, $0)
             }
+            if configuration.needsNoRoot { X509_STORE_set_flags(store, UInt(X509_V_FLAG_PARTIAL_CHAIN)) }
         case .system:
             guard SSL_CTX_set_default_verify_paths(context) == 1 else { throw .takeFromQueue(refusal: nil) }
         case .everyone: break

@@ -42,6 +42,12 @@ struct TLSProbeTests {
         return await probe.probe(request, pinnedAddress: "127.0.0.1")
     }
 
+    @Test func certificateThatIsTrustedByItselfNeedsNoRoot() async throws {
+        let own = authority.server.certificate
+        #expect(try await ask(trustFile: own).outcome == .passed)
+        #expect(try await ask(host: "other.example.com", trustFile: own).outcome != .passed)
+    }
+
     @Test(arguments: ["web.example.com", "127.0.0.1"]) func aTrustedServerOfTheRightNamePasses(host: String)
         async throws
     {

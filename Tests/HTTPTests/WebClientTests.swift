@@ -28,6 +28,14 @@ struct WebClientTests {
         }
     }
 
+    @Test(arguments: ["script", "slow-script"])
+    func headWithBareLineFeedsIsReadAndItsBodyStaysAsItIs(path: String) async throws {
+        try await WebServer.with { port in
+            let body = try await text(of: "http://127.0.0.1:\(port)/\(path)", over: WebClient())
+            #expect(body == "one\n\ntwo\n")
+        }
+    }
+
     @Test func streamIsReadAsItArrives() async throws {
         try await WebServer.with { port in
             let question = WebClient.Question(url: "http://127.0.0.1:\(port)/lines", longestBody: 0)

@@ -52,6 +52,10 @@ enum WebServer {
                 c.sendall(b'HTTP/1.1 200 OK\\r\\nX: ')
                 for _ in range(6000): c.sendall(b'x'); time.sleep(0.1)
             elif path == '/breaks': c.sendall(b'HTTP/1.1 200 OK\\r\\nContent-Length: 100\\r\\n\\r\\nhalf')
+            elif path == '/script': c.sendall(b'HTTP/1.1 200 OK\\nContent-Type: text/plain\\r\\n\\none\\n\\ntwo\\n')
+            elif path == '/slow-script':
+                c.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                for byte in b'HTTP/1.1 200 OK\\r\\nServer: sh\\n\\r\\none\\n\\ntwo\\n': c.sendall(bytes([byte])); time.sleep(0.002)
             elif path == '/garbage': c.sendall(b'SSH-2.0-OpenSSH_9.2\\r\\n')
             elif path == '/until-the-end': c.sendall(b'HTTP/1.0 200 OK\\r\\n\\r\\nall is well')
             elif path == '/no-farewell': c.sendall(b'HTTP/1.0 200 OK\\r\\n\\r\\nall is well')

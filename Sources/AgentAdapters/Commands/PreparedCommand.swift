@@ -39,7 +39,12 @@ struct PreparedCommand {
 
     /// Starts the program; returns an error number or 0.
     func spawn(_ pid: inout pid_t, input: Int32, output: Int32) -> Int32 {
-        Spawn.start(&pid, arguments, environment, in: "/", input: input, output: output, errors: output)
+        func start(_ arguments: [String]) -> Int32 {
+            Spawn.start(&pid, arguments, environment, in: "/", input: input, output: output, errors: output)
+        }
+        let error = start(arguments)
+        // A script without `#!` runs in a shell, as it does by hand and where it is held or run as another user.
+        return error == ENOEXEC ? start(["/bin/sh", "-c", #"exec "$@""#, "sh"] + arguments) : error
     }
 
     /// The agent's environment without the variables that are meant for the agent alone (sd_notify(3),

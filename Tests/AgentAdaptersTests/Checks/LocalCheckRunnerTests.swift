@@ -34,6 +34,15 @@ struct LocalCheckRunnerTests {
         #expect(observation.summary == summary)
     }
 
+    @Test func scriptWithoutAFirstLineRunsInAShell() async throws {
+        let scratch = try Scratch()
+        try scratch.write("lag", "echo \"$1\"\n")
+        try FileManager.default.setAttributes([.posixPermissions: 0o755], ofItemAtPath: scratch.file("lag"))
+        let runner = LocalCheckRunner(hooks: ["lag": HookDefinition(command: [scratch.file("lag"), "all is $well"])])
+        let observation = await runner.run(.sample("hook", ["hook": "lag"], id: "lag", timeout: .seconds(60)))
+        #expect(observation.outcome == .passed && observation.summary == "all is $well", "\(observation)")
+    }
+
     @Test func aCommandThatHangsFailsInTime() async {
         let observation = await check("hook", ["hook": "lag"], timeout: .milliseconds(200), script: "sleep 600")
         #expect(observation.outcome == .failed)
