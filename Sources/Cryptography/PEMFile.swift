@@ -1,6 +1,6 @@
 import Glibc
 
-/// Small text files on disk: certificates, keys and revocation lists.
+/// Small text files on disk: certificates, keys, revocation lists and their like.
 package enum PEMFile {
     /// Who may read a file.
     package enum Access: mode_t, Sendable {
@@ -27,7 +27,9 @@ package enum PEMFile {
             guard count > 0 else { return bytes }
             bytes += chunk.prefix(count)
             guard bytes.count <= largestSize else {
-                throw CryptographyError(.file, "\(path) is larger than \(largestSize) bytes: not a PEM file")
+                let reason =
+                    "is larger than \(largestSize >> 20) MiB, which is too large: name the right file, or shorten it"
+                throw CryptographyError(.file, "\(path) \(reason)")
             }
         }
     }

@@ -31,8 +31,8 @@ extension EtcdSection {
                         "\(path) cannot be read, or contains no password: check etcd.password_file"
                     )
                 }
-                let line = data.prefix { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") }
-                return EtcdSettings.Account(user: user, password: Secret(line))
+                let line = SavedValue.text(of: data).prefix { !$0.isNewline }
+                return EtcdSettings.Account(user: user, password: Secret(line.utf8))
             case (nil, _), (_, nil):
                 throw PortError(.rejected, "etcd.user and etcd.password_file go together: set both")
             }

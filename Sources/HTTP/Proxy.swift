@@ -85,7 +85,9 @@ package enum Authorization {
 
     /// For the first line of a file: `USER:PASSWORD`, or the whole header.
     package static func value(in file: [UInt8]) -> String {
-        let line = String(decoding: file.prefix { $0 != 0x0A && $0 != 0x0D }, as: UTF8.self)
+        // Editors of Windows put a mark before the text.
+        let text = file.trimmingPrefix([0xEF, 0xBB, 0xBF])
+        let line = String(decoding: text.prefix { $0 != 0x0A && $0 != 0x0D }, as: UTF8.self)
         let name = "authorization:"
         return line.lowercased().hasPrefix(name) ? String(line.dropFirst(name.count).drop { $0 == " " }) : basic(line)
     }

@@ -25,6 +25,9 @@ final class EventStream {
         bytes.deallocate()
     }
 
+    /// Whether the end of the text has been read.
+    var isAtEnd: Bool { parser.pointee.state == YAML_PARSE_END_STATE }
+
     func next() throws(SyntaxMistake) -> YAMLEvent {
         var event = yaml_event_t()
         guard yaml_parser_parse(parser, &event) == 1 else { throw mistake() }

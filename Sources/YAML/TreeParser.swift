@@ -25,7 +25,7 @@ struct TreeParser {
         guard text.utf8.count <= TreeBounds.mostBytes else {
             throw SyntaxMistake(.tooLarge, at: .start, "the text is larger than 1 MiB; shorten it")
         }
-        var parser = TreeParser(EventStream(text), ignoresTags: ignoresTags)
+        var parser = TreeParser(EventStream(SurrogatePairs.joined(in: text)), ignoresTags: ignoresTags)
         // The beginning of the text, and of its document.
         _ = try parser.events.next()
         guard case .other = try parser.events.next().kind else { return nil }

@@ -122,10 +122,10 @@ struct FencedDatabase: ParsableArguments {
     /// Of the tables' owner. It may be known where agent.yaml no longer has the fence.
     func ownerPlace() throws -> String {
         guard let ownerDsnFile else { return try agentsPlace() }
-        guard let text = try? String(contentsOfFile: ownerDsnFile, encoding: .utf8) else {
+        guard let text = TextFile.value(ownerDsnFile) else {
             throw PortError(.rejected, "\(ownerDsnFile) cannot be read")
         }
-        return text.trimmed
+        return text
     }
 }
 

@@ -17,6 +17,20 @@ import Testing
         #expect(plan.region("west")?.endpoints == ["web": "https://east.example.com"])
     }
 
+    @Test(arguments: [
+        (#""\ud83c\udf89 and \uD83D\uDE9A""#, "🎉 and 🚚"), (#"'\ud83c\udf89'"#, #"\ud83c\udf89"#),
+        (#"\ud83c\udf89"#, #"\ud83c\udf89"#), (#""\\ud83c\\udf89 \ud83c\udf89""#, #"\ud83c\udf89 🎉"#),
+    ])
+    func escapesOfJSONAreOneCharacterBetweenDoubleQuotesOnly(written: String, read: String) throws {
+        let text = SamplePlan.text.replacing(#"{web: "https://west"#, with: #"{a: \#(written), web: "https://west"#)
+        let plan = try #require(PlanFile.read(text: text + "# \\ud83c\\udf89\n", fileName: "x").plan)
+        #expect(plan.region("west")?.endpoints["a"] == read)
+    }
+
+    @Test func halfOfACharacterIsRefused() {
+        #expect(code(of: #"a: ["\ud83c\udf89", "\ud83c"]"#) == .yamlSyntax)
+    }
+
     @Test func anAliasBombIsRefused() {
         var text = "a0: &a0 [x, x, x, x, x, x, x, x, x, x]\n"
         for level in 1...40 { text += "a\(level): &a\(level) [*a\(level - 1), *a\(level - 1)]\n" }

@@ -51,10 +51,10 @@ package struct InstanceBackupDefinition: Sendable, Codable {
     func login(of backup: BackupName) throws(PortError) -> ConnectionString? {
         guard let file = dsnFile else { return nil }
         let key = "backups.\(backup).rds.dsn_file"
-        guard let text = TextFile.read(file.path) else {
+        guard let text = TextFile.value(file.path) else {
             throw PortError(.rejected, "\(key): \(file) cannot be read: \(errorText(errno))")
         }
-        do throws(PostgresFailure) { return try ConnectionString(text.trimmed) } catch {
+        do throws(PostgresFailure) { return try ConnectionString(text) } catch {
             throw PortError(.rejected, "\(key): \(error.message)")
         }
     }

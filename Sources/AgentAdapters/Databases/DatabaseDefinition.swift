@@ -88,7 +88,7 @@ extension DatabaseDefinition {
         /// - Throws: ``PortError/Code/rejected`` when it cannot be read.
         func connectionString(of name: DatabaseName, in environment: [String: String]) throws(PortError) -> String {
             if let file {
-                if let text = TextFile.read(file.path) { return text.trimmed }
+                if let text = TextFile.value(file.path) { return text }
                 throw PortError(.rejected, "database \(name): \(file) cannot be read: \(errorText(errno))")
             }
             let variable = variable ?? ""

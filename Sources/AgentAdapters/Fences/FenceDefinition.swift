@@ -53,7 +53,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     /// - Throws: ``PortError/Code/rejected`` when it cannot be read.
     package func connectionString(for application: ApplicationID) throws(PortError) -> String? {
         guard kind == .postgres, let dsnFile else { return nil }
-        if let text = TextFile.read(dsnFile.path) { return text.trimmed }
+        if let text = TextFile.value(dsnFile.path) { return text }
         throw PortError(.rejected, "fences.\(application).dsn_file: \(dsnFile) cannot be read: \(errorText(errno))")
     }
 

@@ -1,10 +1,16 @@
+import ConfigurationFile
 import Glibc
 
 /// Small files, read at once.
-enum TextFile {
+package enum TextFile {
     /// The text of the file, up to 1 MiB of it; `nil` if it cannot be read, and then `errno` says why.
     static func read(_ path: String) -> String? {
         bytes(path, atMost: longest).map { String(decoding: $0, as: UTF8.self) }
+    }
+
+    /// The same for a file in which people have saved one value.
+    package static func value(_ path: String) -> String? {
+        bytes(path, atMost: longest).map { SavedValue.text(of: $0).trimmed }
     }
 
     /// The beginning of the file, up to about that length; `nil` if it cannot be read, and then `errno` says why.

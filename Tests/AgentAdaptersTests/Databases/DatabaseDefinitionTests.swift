@@ -1,4 +1,5 @@
 import ConfigurationFile
+import Foundation
 import Ports
 import TestSupport
 import Testing
@@ -8,6 +9,14 @@ import Testing
 /// A mistake in the agent's file is told when the agent starts, and not when a region is lost.
 @Suite struct DatabaseDefinitionTests {
     private let environment = ["MAIN": "host=/run dbname=postgres", "PATH": "/usr/bin:/bin"]
+
+    @Test(arguments: [String.Encoding.utf8, .utf16LittleEndian])
+    func connectionStringIsReadAsWindowsSavesIt(encoding: String.Encoding) throws {
+        let scratch = try Scratch()
+        try #require("\u{FEFF}host=db\r\n".data(using: encoding)).write(to: URL(filePath: scratch.file("dsn")))
+        let database = DatabaseDefinition(dsnFile: ConfiguredPath(scratch.file("dsn")))
+        #expect(try database.place.connectionString(of: "main", in: [:]) == "host=db")
+    }
 
     @Test func existingProgramsAndUsersAreNotReported() throws {
         let scratch = try Scratch()
