@@ -75,7 +75,13 @@ package final class WebServer: Sendable {
                     try pipeline.addHandler(RequestHandler(longestBody: longestBody, answer: answer))
                 }
             }
-        do { return WebServer(try await bootstrap.bind(host: host, port: port).get()) } catch {
+        // The system's resolver refuses `::` where no interface has IPv6.
+        let address = try? SocketAddress(ipAddress: host, port: port)
+        do {
+            return WebServer(
+                try await (address.map { bootstrap.bind(to: $0) } ?? bootstrap.bind(host: host, port: port)).get()
+            )
+        } catch {
             throw ListeningFailure(error)
         }
     }

@@ -71,7 +71,10 @@ extension ControllerKeys {
     }
 
     var address: NetworkAddress {
-        get throws(PortError) { try NetworkAddress(listen ?? "0.0.0.0:7420", of: "listen") }
+        get throws(PortError) {
+            guard let listen else { return .everywhere(port: NetworkAddress.defaultPort) }
+            return try NetworkAddress(listen, of: "listen")
+        }
     }
 }
 
@@ -80,7 +83,7 @@ extension ControllerKeys.LinksConfiguration {
     var address: NetworkAddress {
         get throws(PortError) {
             let isEncrypted = try identity != nil
-            let usual = isEncrypted ? "0.0.0.0:7421" : "127.0.0.1:7421"
+            let usual = isEncrypted ? NetworkAddress.everywhere(port: 7421).description : "127.0.0.1:7421"
             let address = try NetworkAddress(listen ?? usual, of: "links.listen")
             guard isEncrypted || ["127.0.0.1", "::1"].contains(address.host) else {
                 let fix =

@@ -30,6 +30,17 @@ struct InitTests {
         try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
     }
 
+    @Test func scpGetsAddressesOfIPv6InBrackets() async throws {
+        let run = await set(
+            try Bench(),
+            ["--active", "a=2001:db8::5", "--standby", "b=b1", "--witness", "c=2001:db8:3::5"]
+        )
+        #expect(run.output.contains(#"scp holdfast-agent_*.deb "root@[$host]:" && ssh root@$host "#), "\(run.output)")
+        #expect(
+            run.output.contains(#"scp holdfast-controller_*.deb "root@[2001:db8:3::5]:" && ssh root@2001:db8:3::5 "#)
+        )
+    }
+
     // MARK: The first plan
 
     static let grid: [[String]] = {

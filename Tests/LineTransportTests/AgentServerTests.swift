@@ -10,6 +10,16 @@ struct AgentServerTests {
 
     init() throws { cluster = try TestCluster() }
 
+    @Test func serverThatListensEverywhereTakesIPv4Too() async throws {
+        try await TestServer.run(in: cluster, host: NetworkAddress.everywhere(port: 0).host) { test in
+            let agent = try await test.connect(cluster.issue(.agent))
+            agent.send(Line.hello)
+            agent.send(Line.report(1))
+            _ = try await eventually("the report") { test.reports.isEmpty ? nil : true }
+            await agent.close()
+        }
+    }
+
     @Test func agentHasTheIdentityOfItsCertificate() async throws {
         try await TestServer.run(in: cluster) { test in
             let agent = try await test.connect(cluster.issue(.agent))

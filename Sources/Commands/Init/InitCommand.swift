@@ -59,9 +59,16 @@ private struct InitReport: Encodable {
         let steps = [
             (
                 "install the agent on the hosts, with its package in this directory",
-                "for host in \(guarded); do \(Self.installing("holdfast-agent", on: "$host")); done"
+                "for host in \(guarded); do \(Self.installing("holdfast-agent", on: "$host", isIPv6: guarded.contains(":"))); done"
             ),
-            ("install the controller on \(controller)", Self.installing("holdfast-controller", on: "\(controller)")),
+            (
+                "install the controller on \(controller)",
+                Self.installing(
+                    "holdfast-controller",
+                    on: "\(controller)",
+                    isIPv6: controller.description.contains(":")
+                )
+            ),
             ("let this machine reach the cluster", operatorCommand(in: environment)),
             (
                 "read and complete the plan, until this finds no error",
@@ -91,9 +98,10 @@ private struct InitReport: Encodable {
             + [StyledText("Keep \(directory)/pki safe and off the hosts: it can issue a certificate for anybody.")]
     }
 
-    /// The command for Debian.
-    private static func installing(_ package: String, on host: String) -> String {
-        "scp \(package)_*.deb root@\(host): && ssh root@\(host) apt-get install -y ./\(package)_*.deb"
+    /// The command for Debian. `scp` takes any host in brackets, and needs them around an address of IPv6.
+    private static func installing(_ package: String, on host: String, isIPv6: Bool) -> String {
+        let place = isIPv6 ? "\"root@[\(host)]:\"" : "root@\(host):"
+        return "scp \(package)_*.deb \(place) && ssh root@\(host) apt-get install -y ./\(package)_*.deb"
     }
 
     /// Never in the place of another cluster's files.

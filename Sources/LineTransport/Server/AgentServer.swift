@@ -46,12 +46,12 @@ package final class AgentServer: AgentGateway {
             strangers: RejectedConnections(logger)
         )
         let loops = group.makeIterator().map { ConnectionLoop(eventLoop: $0, logger: logger) }
+        let address = NetworkAddress(host: configuration.host, port: configuration.port)
         do {
             let listener = try await ServerAcceptor(parts: parts, loops: loops).bootstrap(group)
-                .bind(host: configuration.host, port: configuration.port).get()
+                .bind(to: address.listening()).get()
             return AgentServer(parts, listener, loops)
         } catch {
-            let address = NetworkAddress(host: configuration.host, port: configuration.port)
             throw PortError(.unavailable, "cannot listen on \(address): \(NetworkFailure(error))")
         }
     }

@@ -95,8 +95,13 @@ extension ServerConnection {
         phase = .ended
     }
 
+    /// As people know it: a server that listens on IPv6 too sees `192.0.2.10` as `::ffff:192.0.2.10`.
+    private var peerHost: String? {
+        context?.remoteAddress?.ipAddress.map { $0.contains(".") ? String($0.trimmingPrefix("::ffff:")) : $0 }
+    }
+
     private func noteStranger(_ reason: String) {
-        let address = context?.remoteAddress?.ipAddress ?? "unknown"
+        let address = peerHost ?? "unknown"
         server.strangers.note(address: address, peer: certificate?.uris.first, reason: reason)
     }
 
@@ -109,7 +114,7 @@ extension ServerConnection {
         var all = details
         all["connection"] = "\(id)"
         if let uri = certificate?.uris.first { all["peer"] = "\(uri)" }
-        if let address = context?.remoteAddress, let host = address.ipAddress, let port = address.port {
+        if let host = peerHost, let port = context?.remoteAddress?.port {
             all["address"] = "\(NetworkAddress(host: host, port: port))"
         }
         return all
