@@ -47,6 +47,13 @@ struct ExitCodeTests {
         #expect(!run.error.contains("Did you mean"), "\(run.error)")
     }
 
+    @Test(arguments: [["plan", "kinds"], ["plan", "kinds", "--output", "json"], ["--help"]])
+    func outputThatWasNotWrittenIsAFailure(arguments: [String]) async throws {
+        let run = await (try Bench(terminal: { FakeTerminal(outputFailure: "No space left on device") })).run(arguments)
+        #expect(run.code == 1)
+        #expect(run.error.hasPrefix("error: the output is incomplete: No space left on device"), "\(run.error)")
+    }
+
     @Test func blankReasonIsRefused() async throws {
         let run = await (try Bench()).run(["freeze", "--reason", " "])
         #expect(run.code == 2)

@@ -14,6 +14,17 @@ package struct CommandLineTool: Sendable {
     /// - Parameter arguments: without the name of the program.
     /// - Returns: the exit code (handbook, 4.2).
     package func run(_ arguments: [String]) async -> Int32 {
+        let result = await parseAndRun(arguments)
+        guard let reason = environment.terminal.outputFailure else { return result }
+        environment.complain(
+            "error",
+            "the output is incomplete: \(reason); what the command has changed stays so",
+            .bad
+        )
+        return result == code(.done) ? code(.failed) : result
+    }
+
+    private func parseAndRun(_ arguments: [String]) async -> Int32 {
         do {
             let command = try HoldfastCommand.parseAsRoot(arguments)
             guard let command = command as? any RunnableCommand else {

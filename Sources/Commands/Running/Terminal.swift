@@ -9,6 +9,8 @@ package protocol CommandTerminal: Sendable {
     var isErrorInteractive: Bool { get }
     /// Of the terminal behind standard output, now.
     var size: ScreenSize { get }
+    /// Why standard output has not taken all that was written; `nil` if it has, or if its reader has left.
+    var outputFailure: String? { get }
 
     /// Writes to standard output at once.
     func write(_ text: String)
@@ -54,6 +56,7 @@ package final class HostTerminal: CommandTerminal {
     package let isErrorInteractive: Bool
     /// How the terminal was before the screen was taken.
     private let saved = Mutex<termios?>(nil)
+    private let failure = Mutex<String?>(nil)
 
     /// - Parameter type: the value of `TERM`.
     package init(type: String?) {
@@ -70,18 +73,32 @@ package final class HostTerminal: CommandTerminal {
         return ScreenSize(columns: Int(size.ws_col), rows: Int(size.ws_row))
     }
 
-    package func write(_ text: String) { Self.write(text, to: STDOUT_FILENO) }
-    package func writeError(_ text: String) { Self.write(text, to: STDERR_FILENO) }
+    package var outputFailure: String? { failure.withLock { $0 } }
 
-    private static func write(_ text: String, to file: Int32) {
+    package func write(_ text: String) {
+        // A reader such as `head` has all that it wants.
+        guard let error = Self.write(text, to: STDOUT_FILENO), error != EPIPE else { return }
+        failure.withLock { $0 = $0 ?? String(cString: strerror(error)) }
+    }
+
+    package func writeError(_ text: String) { _ = Self.write(text, to: STDERR_FILENO) }
+
+    /// - Returns: the number of the error that kept a part from being written.
+    private static func write(_ text: String, to file: Int32) -> Int32? {
         var rest = Array(text.utf8)[...]
         while !rest.isEmpty {
             let count = rest.withUnsafeBytes { Glibc.write(file, $0.baseAddress, $0.count) }
-            if count < 0 && errno == EINTR { continue }
-            // The reader has closed the pipe.
-            guard count > 0 else { return }
-            rest = rest.dropFirst(count)
+            if count >= 0 {
+                rest = rest.dropFirst(count)
+            } else if errno == EAGAIN {
+                // Node.js and ssh leave pipes that do not wait for their reader.
+                var output = pollfd(fd: file, events: Int16(POLLOUT), revents: 0)
+                poll(&output, 1, -1)
+            } else if errno != EINTR {
+                return errno
+            }
         }
+        return nil
     }
 
     package func enterScreen() {

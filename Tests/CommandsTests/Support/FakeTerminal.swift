@@ -12,11 +12,13 @@ final class FakeTerminal: CommandTerminal {
     }
 
     let isInteractive: Bool
+    let outputFailure: String?
     let size = ScreenSize(columns: 100, rows: 30)
     private let state: Mutex<State>
 
     /// A terminal or a pipe; `keys` is what each look at the keyboard finds, one after the other. After the `lines` the input ends.
-    init(isInteractive: Bool = false, keys: [[UInt8]] = [], lines: [String] = []) {
+    init(isInteractive: Bool = false, keys: [[UInt8]] = [], lines: [String] = [], outputFailure: String? = nil) {
+        self.outputFailure = outputFailure
         self.isInteractive = isInteractive
         state = Mutex(State(keys: keys, lines: lines))
     }
