@@ -85,6 +85,22 @@ package struct ReplicationSource: Sendable {
         throw failure
     }
 
+    /// The functions that `pg_rewind` and a rejoin call there, and that the role of this connection string may not. It may be a standby
+    /// now: rights are the same on both.
+    ///
+    /// - Throws: why that is unknown.
+    package static func deniedFunctions(
+        at place: ConnectionString,
+        within limit: Duration
+    ) throws(PostgresFailure) -> [String] {
+        let question = """
+            SELECT name FROM unnest(ARRAY['pg_ls_dir(text,bool,bool)', 'pg_stat_file(text,bool)', 'pg_read_binary_file(text)',
+                'pg_read_binary_file(text,int8,int8,bool)']) AS name WHERE NOT has_function_privilege(name, 'EXECUTE')
+            """
+        let connection = try PostgresConnection(place.text, until: .now + limit)
+        return try connection.askPlainly(question).compactMap { $0.text("name") }
+    }
+
     /// Whether a standby whose log ends there can get the rest from it, now or when the source has come so far.
     ///
     /// - Throws: why that is unknown.

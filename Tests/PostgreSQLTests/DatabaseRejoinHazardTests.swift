@@ -155,6 +155,29 @@ import Testing
         #expect(try Program("stat", "-c", "%U %a", "\(old.directory)/server.key").output == "postgres 600\n")
     }
 
+    @Test func filesOfPeopleAreKeptThoughTheirNamesBeginLikeTheServers() async throws {
+        let (old, new) = try await host.diverged()
+        let names = ["pg_hba.conf.bak", "postgresql.auto.conf.old", "backup_nightly.sh", "base.tar"]
+        let line = #"cd "$1" && for name in \#(names.joined(separator: " ")); do echo mine >$name; done"#
+        try Program("sh", "-c", line, "sh", old.directory).expectSuccess()
+        try await rejoin(try host.order(on: old, source: new))
+        #expect(printed.output("method") == "rewind", "\(printed.text)")
+        for name in names {
+            #expect(try String(contentsOfFile: "\(old.directory)/\(name)", encoding: .utf8) == "mine\n")
+        }
+    }
+
+    @Test func archiveThatHangsDoesNotHoldUpARejoin() async throws {
+        let archive = ["archive_mode": "on", "archive_command": "sleep 900"]
+        let (old, new) = try await host.diverged(settings: ServerHost.hints.merging(archive) { $1 })
+        try await rejoin(try host.order(on: old, source: new))
+        #expect(
+            printed.text.contains("waits for its archive") && printed.output("method") == "rewind",
+            "\(printed.text)"
+        )
+        try await host.requireEqual(old, new)
+    }
+
     // MARK: Where the data lie
 
     /// As in `/srv/pgdata`.

@@ -125,6 +125,10 @@ import Testing
         for _ in 0..<3 { try new.execute("SELECT txid_current()", "SELECT pg_switch_wal()", "CHECKPOINT") }
         try await rejoin(old, to: new).mustRun()
         #expect(printed.output("method") == "copy", "\(printed.text)")
+        #expect(
+            printed.text.contains("pg_rewind: Done!\nthe source no longer has the log"),
+            "started in vain: \(printed.text)"
+        )
         try await host.requireEqual(old, new)
     }
 

@@ -46,6 +46,13 @@ import Testing
         let refused = try await defects(data: server.directory, source: other.place(user: "stranger"))
         #expect(refused.keys.sorted() == ["postgres.follow.main", "postgres.rejoin.main"])
         #expect(refused["postgres.rejoin.main"]?.contains(#"role "stranger" does not exist"#) == true)
+        try other.execute("CREATE ROLE copier LOGIN REPLICATION")
+        let weak = try await defects(data: server.directory, source: other.place(user: "copier"))[
+            "postgres.rejoin.main"
+        ]
+        let grant = try #require(weak?.firstMatch(of: /GRANT .* TO/)?.0, "\(weak ?? "")")
+        try other.execute("\(grant) copier")
+        #expect(try await defects(data: server.directory, source: other.place(user: "copier")).isEmpty)
         #expect(
             await eventually {
                 let looped = try? await defects(data: server.directory, source: server.place())

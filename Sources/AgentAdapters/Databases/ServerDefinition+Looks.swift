@@ -64,7 +64,7 @@ extension ServerDefinition {
         }
         guard !isSame else { return .mistake("\(key) leads to this server itself, and must lead to the other one") }
         let files = ServerFiles(self, within: .seconds(30)) { _ in }
-        guard let refusal = await files.refusal(by: others) else { return nil }
+        guard let refusal = await files.refusal(by: others) else { return await Self.missingRights(at: others, key) }
         // It may have been asked twice, with encryption and without.
         if let words = refusal.firstMatch(of: /FATAL: +(.*?)(?: connection to server |$)/)?.1 {
             // The server's owner could not read certificates, which a rejoin hands on.
@@ -81,6 +81,16 @@ extension ServerDefinition {
         let mayBeFence = !refusal.contains("could not translate host name")
         let note = mayBeFence ? "; this is normal while the other host's fence is closed" : ""
         return .silence("\(key): \(refusal)\(others.noteOnAddress)\(note)")
+    }
+
+    /// Replication needs none of them, so they are missed only in a rejoin.
+    private static func missingRights(at others: ConnectionString, _ key: String) async -> SourceTrouble? {
+        let denied = await OwnThread.run { () -> [String] in
+            (try? ReplicationSource.deniedFunctions(at: others, within: .seconds(5))) ?? []
+        }
+        guard !denied.isEmpty else { return nil }
+        let grant = "GRANT EXECUTE ON FUNCTION \(denied.joined(separator: ", ")) TO that role"
+        return .mistake("\(key): its role lacks rights: on the primary, in the same database, \(grant)")
     }
 }
 

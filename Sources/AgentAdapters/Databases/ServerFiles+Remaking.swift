@@ -80,15 +80,17 @@ extension ServerFiles {
         }
     }
 
-    /// Whether an entry of the data directory is PostgreSQL's own (PostgreSQL 15, 73.1).
+    /// Whether an entry of the data directory is PostgreSQL's own (PostgreSQL 15, 73.1), or an extension's. What people have put there may
+    /// begin alike: `pg_hba.conf.bak`, `backup_nightly.sh`.
     static func isData(_ name: String) -> Bool {
-        if name.hasPrefix("pg_") { return !name.hasSuffix(".conf") && name != "pg_log" }
-        return name.hasSuffix(".signal") || dataNames.contains { name.hasPrefix($0) }
+        dataNames.contains(name) || name.hasPrefix("pg_") && !name.contains(".") && name != "pg_log"
     }
 
-    private static let dataNames = [
-        "PG_VERSION", "base", "global", "backup_", "tablespace_map", "current_logfiles", "postgresql.auto.conf",
-        "postmaster.pid",
+    private static let dataNames: Set = [
+        "PG_VERSION", "base", "global", "backup_label", "backup_label.old", "backup_manifest", "tablespace_map",
+        "tablespace_map.old", "current_logfiles", "current_logfiles.tmp", "postgresql.auto.conf",
+        "postgresql.auto.conf.tmp",
+        "postmaster.pid", "standby.signal", "recovery.signal",
     ]
 
     // MARK: Rewinding

@@ -98,12 +98,21 @@ extension ServerFiles {
         let label = TextFile.read("\(data)/backup_label")?.split(separator: "\n") ?? []
         let words = label.first { $0.hasPrefix("START WAL LOCATION: ") }?.split(separator: " ") ?? []
         guard words.count == 6, let start = LogPosition(String(words[3])) else { return true }
-        // It may have come by another timeline.
-        let segment = words[5].dropLast().suffix(16)
-        if try logNames().contains(where: { LogArchive.isSegment($0) && $0.suffix(16) == segment }) { return true }
+        // The first segment may have come by any timeline. The one in which the source has left that must be of a later one.
+        var needed = [(place: start, leastTimeline: 0)]
+        if let timeline = Int(words[5].prefix(8), radix: 16),
+            let fork = try? leader.history(within: ServerOrder.patience).end(of: timeline)
+        {
+            needed.append((fork, timeline + 1))
+        }
+        let size = try await control().segmentBytes
+        let own = try logNames().compactMap { LogArchive.Segment($0, segmentBytes: size) }
+        needed.removeAll { need in
+            own.contains { $0.number == need.place.bytes / size && $0.timeline >= need.leastTimeline }
+        }
         // An archive may have the log.
-        guard await setting("restore_command") == "" else { return true }
-        return (try? leader.hasLog(from: start, within: ServerOrder.patience)) != false
+        guard !needed.isEmpty, await setting("restore_command") == "" else { return true }
+        return needed.allSatisfy { (try? leader.hasLog(from: $0.place, within: ServerOrder.patience)) != false }
     }
 
     /// The reason that the server last gave for the end of one of its processes, such as the one that receives the log.

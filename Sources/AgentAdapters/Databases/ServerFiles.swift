@@ -109,10 +109,19 @@ struct ServerFiles: Sendable {
     func stop() async throws(PortError) {
         guard try await isRunning() else { return }
         tell("stopping the server")
+        async let _ = endOnceSaved()
         try await order(definition.stop.words, "stop", within: Self.patience)
         guard try await !isRunning() else {
             throw PortError(.rejected, "stop: the server still runs after this command")
         }
+    }
+
+    /// A server that has saved everything still waits for its archive, for as long as that hangs.
+    private func endOnceSaved() async throws {
+        repeat { try await Task.sleep(for: .seconds(2)) } while (try? await control())?.isClean != true
+        guard !ServerProcesses(data: data).isEmpty else { return }
+        tell("the server has saved everything, and waits for its archive or a standby: ending it")
+        try await ServerProcesses(data: data).end()
     }
 
     /// Makes the supervisor of the server leave it stopped, even if it has stopped already.
