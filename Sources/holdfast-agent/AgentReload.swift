@@ -132,7 +132,8 @@ actor AgentReload {
             shortages = Array(await equipment.supplies.shortages(watch: &watch).prefix(Self.mostDefects))
             supplyWatch = watch
             introduce()
-            try await Task.sleep(for: .seconds(30))
+            // A person may be about to make room.
+            try await Task.sleep(for: .seconds(shortages.isEmpty ? 30 : 5))
         }
     }
 
@@ -150,8 +151,8 @@ actor AgentReload {
                     )
                 }
                 gaps = found
-                // A person may be about to remove the cause.
-                if !hookDefects.isEmpty || !gaps.isEmpty { nextLook = min(nextLook, .now + .seconds(60)) }
+                // A person may be about to remove the cause, and planned moves are refused until it is known to be gone.
+                if !hookDefects.isEmpty || !gaps.isEmpty { nextLook = min(nextLook, .now + .seconds(10)) }
                 introduce()
             }
             try await Task.sleep(for: .seconds(5))
@@ -171,7 +172,7 @@ actor AgentReload {
             return description
         }
         let defects = commandDefects.merging(hookDefects) { $1 }.sorted { $0.key < $1.key }.prefix(Self.mostDefects)
-        changed.hookDefects = Dictionary(uniqueKeysWithValues: defects.map { ($0, String($1.prefix(200))) })
+        changed.hookDefects = Dictionary(uniqueKeysWithValues: defects.map { ($0, String($1.prefix(400))) })
         changed.databases = databases
         changed.shortages = shortages
         // With each hello the leader asks again about the hooks that run.

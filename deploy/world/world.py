@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 from world import nameserver, network
-from world.answer import DONE, Answer, expect
+from world.answer import DONE, REFUSED, Answer, expect
 from world.cluster import PLAN, Cluster
 from world.network import inside, use_own_name_server
 from world.plans import changed
@@ -30,6 +30,8 @@ from world.writers import OneWriterWatch
 LONG_LEASE = 15
 # What a guardian says that fences because the packet filter does not answer in time.
 TOO_SLOW = "The packet filter did not take a change of the fence"
+# What lint says of a hook that cannot start.
+HOOK_FAILS = "hook would fail now"
 
 
 class World:
@@ -85,8 +87,9 @@ class World:
         self.watch_until_ready()
 
     def watch_until_ready(self):
+        """Until the other region is ready to take over, but for hooks that a story has spoilt."""
         self.watch(EAST)
-        self.wait_until_movable()
+        self.wait_for("the other region to be ready", lambda: all(HOOK_FAILS in one["reason"] for one in self.denials()))
 
     def conclude(self):
         """What holds at the end of every story: there was one writer at any time, and the journal is whole."""
@@ -153,6 +156,11 @@ class World:
 
     def dry_run(self, kind: str = "switchover") -> Answer:
         return self.order(kind, APPLICATION, "--dry-run")
+
+    def denials(self) -> list[dict[str, str]]:
+        """What would refuse a planned move now."""
+        answer = self.dry_run()
+        return [] if answer.code == DONE else answer.must_be(REFUSED).view["view"].get("denials") or [{"reason": answer.text}]
 
     def application(self):
         """The application as `holdfast status` shows it now."""

@@ -106,12 +106,12 @@ extension ClusterState {
 
     private mutating func apply(_ event: PlanEvent, at time: Timestamp) {
         switch event {
-        case .applied(let version, let plan, let source, _, _):
+        case .applied(let version, let plan, let source, let author, _):
             plansPosition = position
             // What failed may have been corrected.
             failedDeliveries = [:]
             let drills = plan.drillHistories(after: applications[plan.application], from: time)
-            adopt(plan, version, source)
+            adopt(plan, version, source, by: author)
             applications[plan.application]?.drills = drills
             compareInfrastructure(of: plan.application, at: time)
             applications[plan.application]?.endTripAtNewHome(at: time)
@@ -178,13 +178,14 @@ extension ClusterState {
         }
     }
 
-    private mutating func adopt(_ plan: Plan, _ version: PlanVersion, _ source: String) {
+    private mutating func adopt(_ plan: Plan, _ version: PlanVersion, _ source: String, by author: OperatorName) {
         guard var state = applications[plan.application] else {
             applications[plan.application] = ApplicationState(
                 plan: plan,
                 planVersion: version,
                 planPosition: position,
                 source: source,
+                author: author,
                 assignment: Assignment(epoch: 0, region: plan.home ?? "", activatedEpoch: 0)
             )
             return
@@ -193,6 +194,7 @@ extension ClusterState {
         state.planVersion = version
         state.planPosition = position
         state.source = source
+        state.author = author
         applications[plan.application] = state
     }
 
@@ -369,7 +371,8 @@ extension ClusterState {
         case .left(let id, let application, _):
             incidents[id]?.members.removeAll { $0 == application }
             forgetTrouble(of: application)
-        case .noted: break
+        case .noted(let id, let text, let by):
+            if by == nil, incidents[id]?.cause == nil { incidents[id]?.cause = text }
         case .acknowledged(let id, let by, _):
             let commander = incidents[id]?.commander ?? by
             incidents[id]?.acknowledgedBy = by

@@ -145,6 +145,8 @@ package struct ApplicationState: Hashable, Sendable {
     /// The journal's position when the plan was applied.
     package var planPosition: JournalPosition
     package var source: String
+    /// Who has applied the plan.
+    package var author: OperatorName
     package var assignment: Assignment
     /// The epoch under which nothing may be done since a restore, until a person has declared where the application is
     /// active. 0 if there was no restore.
@@ -219,6 +221,8 @@ package struct Incident: Hashable, Sendable {
     package var escalatedTo: [ApplicationID: Set<ChannelID>] = [:]
     package var resolvedAt: Timestamp?
     package var timeline: [IncidentView.Entry]
+    /// What Holdfast has noted first: the details of its first page.
+    var cause: String?
     /// The applications that it is not over for.
     package var members: [ApplicationID] = []
     /// All that it concerns or has concerned.

@@ -99,7 +99,8 @@ extension ControllerTurn {
             isApplied: !offer.dryRun,
             findings: offer.findings
         )
-        let warning = state.flatMap(lossOfEvidence).map { "; \($0)" } ?? ""
+        let warnings = state.map { [$0.removals(by: plan), lossOfEvidence(by: $0)] } ?? []
+        let warning = warnings.compactMap { $0.map { "; \($0)" } }.joined()
         guard !offer.dryRun else {
             return answer(request, .done, "would become version \(version)\(warning)", body: .planChange(view))
         }

@@ -13,7 +13,14 @@ struct WantedMoves: Sendable {
 
     /// Why the failover is held. The journal keeps the reasons from when the hold began; these have the newest figures.
     func denials(of state: ApplicationState) -> [Denial] {
-        guard !state.heldBy.isEmpty, let latest = denials[state.plan.application] else { return state.heldBy }
+        guard !state.heldBy.isEmpty else { return [] }
+        // Under another verdict no gate is looked at any more, and what held it may be long over.
+        if let verdict = state.verdicts[state.assignment.region],
+            !state.plan.scenarios.contains(where: { $0.when.verdicts.contains(verdict) })
+        {
+            return verdict == .healthy ? [] : [Denial(.plan, state.adviceWithoutScenario(on: verdict))]
+        }
+        guard let latest = denials[state.plan.application] else { return state.heldBy }
         // Then people have been asked.
         return latest.map(\.gate) == [.mode] ? [] : latest
     }
@@ -92,9 +99,7 @@ extension ControllerTurn {
         let isOver = assessment.map { $0.hasHealed && $0.verdict != verdict } ?? false
         let hasHealed = isOver && !machine.isAloneInSeeingHealthy(region, state, at: now.instant)
         if hasHealed, !isPlanted(.healedRegionsAreMoved) { return nil }
-        let failing = assessment?.failingChecks ?? []
-        let named = scenario.when.checks
-        return named.isEmpty || named.contains(where: failing.contains) ? verdict : nil
+        return scenario.when.isMet(by: verdict, failing: assessment?.failingChecks ?? []) ? verdict : nil
     }
 
     // MARK: Proposals
@@ -233,8 +238,28 @@ extension ControllerTurn {
             about: state.assignment.region,
             of: intent.application,
             "failover held",
-            details: denials.map(\.description)
+            details: denials.map(\.description) + denials.flatMap { choice(at: $0.gate, state, to: target) }
         )
+    }
+
+    /// What a person can do about a gate, where its reason has no whole command.
+    private func choice(at gate: Denial.Gate, _ state: ApplicationState, to target: RegionID?) -> [String] {
+        switch gate {
+        case .freeze: return ["to let it move: \(state.unfreezing(at: now.wall))"]
+        case .dataLoss:
+            guard let target, machine.databasesWithoutSource(in: target, state).isEmpty else { return [] }
+            let accepting = loss(in: target, state).map { "--accept-loss \($0.loss.withRoom)" }
+            let option = accepting ?? "--override \(GateOverride.unknownLoss.rawValue)"
+            return [
+                "if \(state.assignment.region) comes back, nothing is lost; to go on without its last writes: "
+                    + "holdfast failover \(state.plan.application) \(option) --reason …"
+            ]
+        case .otherExecution:
+            let open = machine.cluster.openRecovery(of: state.plan.application)
+            return open.map { ["to see what is in the way: holdfast executions show \($0.id)"] } ?? []
+        case .targetHealth, .readiness: return target.map { ["to see what it lacks: holdfast explain \($0)"] } ?? []
+        case .restored, .plan, .mode, .coolDown, .simultaneousFailovers, .targetHealthier: return []
+        }
     }
 
     /// If a hold ends by itself in a moment, it causes no page: `explain` and `status` show it.

@@ -100,6 +100,7 @@ extension ControllerTurn {
         // (failure F11).
         let failing = agents.flatMap { $0.reports(on: application, subject: target) }
             .filter { $0.status == .down && state.plan.check($0.check)?.isAboutPrecautions != true }
+        let pages = failing.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
         return TargetState(
             region: target,
             verdict: machine.standingVerdict(on: target, of: application),
@@ -107,7 +108,8 @@ extension ControllerTurn {
             failingChecks: Set(failing.map(\.check)).sorted(),
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
             databasesWithoutSource: target == source ? [] : machine.databasesWithoutSource(in: target, state),
-            hasGuardian: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) }
+            hasGuardian: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
+            pagesNeverUp: state.plan.fencing == .lease ? pages.map(\.check).sorted() : []
         )
     }
 

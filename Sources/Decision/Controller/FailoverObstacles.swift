@@ -51,15 +51,16 @@ struct FoundObstacle: Hashable {
 extension ControllerTurn {
     func readiness(of state: ApplicationState) -> ReadinessView {
         let (target, found) = obstacles(toFailoverOf: state)
-        let doubt = found.contains(where: \.kind.restsOnReports) ? doubt(about: state, to: target) : nil
+        let planned = troubleOfPlannedMoves(of: state, to: target)
+        let doubt =
+            found.contains(where: \.kind.restsOnReports) || !planned.isEmpty ? doubt(about: state, to: target) : nil
         return ReadinessView(
             application: state.plan.application,
             active: state.assignment.region,
             target: target,
             obstacles: found.filter { doubt == nil || !$0.kind.restsOnReports }.map(\.view),
             doubt: doubt,
-            notes: notes(about: state)
-                + (self.doubt(about: state, to: target) == nil ? troubleOfPlannedMoves(of: state, to: target) : [])
+            notes: notes(about: state) + (doubt == nil ? planned : [])
         )
     }
 
@@ -97,7 +98,7 @@ extension ControllerTurn {
 
     /// When a failover would succeed, but not begin by itself.
     private func delays(of state: ApplicationState) -> [String] {
-        let command = "holdfast failover \(state.plan.application) --reason …"
+        let command = state.failoverByHand
         guard let scenario = state.plan.scenarios.first(where: { $0.movesRegion && !$0.when.verdicts.isEmpty }) else {
             return ["no scenario starts one by itself: \(command)"]
         }
@@ -151,8 +152,9 @@ extension ControllerTurn {
         // Before that, records are meant to lead elsewhere.
         guard state.assignment.isActivated else { return [] }
         return state.plan.dns.compactMap { machine.cluster.openIncident(about: .dns($0.id, state.plan.application)) }
-            .map {
-                FoundObstacle(.shortfall, .init($0.headline, remedy: "holdfast incidents show \($0.id)"))
+            .map { incident in
+                let reason = incident.headline + (incident.cause.map { ": \($0)" } ?? "")
+                return FoundObstacle(.shortfall, .init(reason, remedy: "holdfast incidents show \(incident.id)"))
             }
     }
 
@@ -172,9 +174,7 @@ extension ControllerTurn {
             return alone.flatMap { found($0.obstacle, in: regions) }
         case .targetHealth:
             return found(.init(denial.reason, remedy: target.map { "holdfast explain \($0)" }), in: regions)
-        case .freeze:
-            let scope = state.freeze?.isInForce(at: now.wall) == true ? " \(state.plan.application)" : ""
-            return found(.init(denial.reason, remedy: "holdfast unfreeze\(scope) --reason …"))
+        case .freeze: return found(.init(denial.reason, remedy: state.unfreezing(at: now.wall)))
         case .otherExecution:
             let open = machine.cluster.openRecovery(of: state.plan.application)
             return found(.init(denial.reason, remedy: open.map { "holdfast executions show \($0.id)" }))
@@ -291,6 +291,11 @@ extension ApplicationState {
     /// The command that runs the last move's runbook again.
     var finishingMove: String {
         "holdfast failover \(plan.application) --to \(assignment.region) --reason …"
+    }
+
+    /// The command that ends the freeze that holds it: its own, or that of everything.
+    func unfreezing(at time: Timestamp) -> String {
+        "holdfast unfreeze\(freeze?.isInForce(at: time) == true ? " \(plan.application)" : "") --reason …"
     }
 
     var adoptionsToDo: [ReadinessView.Obstacle] {

@@ -44,7 +44,7 @@ extension ControllerTurn {
         }
         guard machine.hooks.agent(of: status.key) == agent else { return }
         machine.hooks.forget(status.key)
-        end(status.key, status.state.tryResult)
+        end(status.key, status.state.tryResult(on: agent))
     }
 
     private mutating func conclude(_ inspection: HookDesk.Inspection, with status: HookStatus) {
@@ -169,16 +169,16 @@ extension HookOrder {
 
 extension HookStatus.State {
     /// The result of a try, as this status shows it.
-    fileprivate var tryResult: Execution.TryResult {
+    fileprivate func tryResult(on agent: AgentID) -> Execution.TryResult {
         switch self {
         // The agent was asked because it had come back. If a hook outlives its agent, its end is never reported.
-        case .running: .outcomeUnknown(reason: "the agent came back while the hook was still running")
-        case .notStarted: .outcomeUnknown(reason: "the agent does not know this order")
+        case .running: .outcomeUnknown(reason: "\(agent) came back while the hook was still running")
+        case .notStarted: .outcomeUnknown(reason: "\(agent) does not know this order")
         case .succeeded(let outputs): .succeeded(outputs: outputs, summary: outputs["summary"] ?? "")
-        case .failed(let code, let summary): .failed(reason: "exit code \(code): \(summary)")
-        case .timedOut: .outcomeUnknown(reason: "killed at its time limit")
-        case .refused(let refusal): .refused(reason: refusal.message)
-        case .interrupted: .outcomeUnknown(reason: "the agent was restarted before the hook ended")
+        case .failed(let code, let summary): .failed(reason: "exit code \(code) on \(agent): \(summary)")
+        case .timedOut: .outcomeUnknown(reason: "killed at its time limit on \(agent)")
+        case .refused(let refusal): .refused(reason: "\(refusal.message) (agent \(agent))")
+        case .interrupted: .outcomeUnknown(reason: "\(agent) was restarted before the hook ended")
         }
     }
 }

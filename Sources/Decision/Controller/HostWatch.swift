@@ -7,15 +7,41 @@ struct HostWatch: Sendable {
     /// When certificates end that were shown since people were last told.
     fileprivate var endings: [PeerIdentity: Timestamp] = [:]
     fileprivate var endingsDueAt: Instant?
-    /// The open troubles that this leader knows people to have heard of, and when it last saw each.
-    fileprivate var told: [IncidentSubject: [String: Instant]] = [:]
+    /// The open troubles that this leader knows people to have heard of.
+    fileprivate var told: [IncidentSubject: [String: Told]] = [:]
+    /// When shortages were over, for as long as one that comes back counts as the same.
+    fileprivate var ended: [String: Instant] = [:]
 
-    mutating func stopLeading() { (told, endingsDueAt) = ([:], nil) }
+    fileprivate struct Told {
+        var lastSeen: Instant
+        /// How long it has to stay away to be over.
+        var patience: Duration
 
-    /// What is busy may be short every few minutes: that is one trouble, and one page.
-    fileprivate static let memoryOfShortages = Duration.seconds(1800)
-    fileprivate var shortagesForgottenAt: Instant? {
-        told[.shortages]?.values.min().map { $0 + Self.memoryOfShortages }
+        var end: Instant { lastSeen + patience }
+    }
+
+    mutating func stopLeading() { (told, ended, endingsDueAt) = ([:], [:], nil) }
+
+    /// Who has made room sees the page end. An agent that is restarted has looked again by then.
+    private static let patience = Duration.seconds(10)
+    /// What is busy may be short every few minutes: once it has come back, that is one trouble, and one page.
+    private static let patienceAfterRelapse = Duration.seconds(1800)
+
+    fileprivate var shortagesOverAt: Instant? { told[.shortages]?.values.map(\.end).min() }
+
+    /// Notes which troubles are there now.
+    fileprivate mutating func note(_ names: Set<String>, about subject: IncidentSubject, at now: Instant) {
+        var open = told[subject] ?? [:]
+        ended = ended.filter { now - $0.value < Self.patienceAfterRelapse }
+        for name in names {
+            let first = subject != .shortages ? .zero : ended[name] == nil ? Self.patience : Self.patienceAfterRelapse
+            open[name] = Told(lastSeen: now, patience: open[name]?.patience ?? first)
+        }
+        for (name, trouble) in open where trouble.end <= now && !names.contains(name) {
+            open[name] = nil
+            if trouble.patience == Self.patience { ended[name] = now }
+        }
+        told[subject] = open
     }
 }
 
@@ -66,19 +92,23 @@ extension ControllerTurn {
             known.map { $0[trouble.name] == nil }
                 ?? ![" ", ":"].contains { machine.cluster.hasTold(trouble.name + $0, about: subject) }
         }
-        let memory = subject == .shortages ? HostWatch.memoryOfShortages : .zero
-        let standing = (known ?? [:]).filter { now.instant - $0.value < memory }
-        let present = Dictionary(found.map { ($0.name, now.instant) }) { first, _ in first }
-        machine.hostWatch.told[subject] = standing.merging(present) { $1 }
+        machine.hostWatch.note(Set(found.map(\.name)), about: subject, at: now.instant)
         if let first = news.first {
             let regions = Set(news.map(\.region.rawValue)).sorted().joined(separator: ", ")
             let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
             return raise(subject, "\(regions): \(first.name) \(first.state)\(more)", details: news.map(\.words))
         }
-        // A new leader has not heard everybody yet.
-        guard standing.isEmpty, found.isEmpty, let since = machine.leadsSince, since + Self.timeToHearAll <= now.instant
+        guard machine.hostWatch.told[subject]?.isEmpty == true, machine.cluster.openIncident(about: subject) != nil,
+            hasHeardAllHosts
         else { return }
         settle(subject, "nothing of it is left")
+    }
+
+    /// A new leader waits for those that are missing.
+    private var hasHeardAllHosts: Bool {
+        guard let since = machine.leadsSince else { return false }
+        return since + Self.timeToHearAll <= now.instant
+            || machine.cluster.agents.allSatisfy { id, agent in agent.isDrained || machine.agents[id]?.hello != nil }
     }
 
     /// Agents come back within seconds, and the refused ones are told of each minute.
@@ -112,7 +142,7 @@ extension ControllerMachine {
     /// When the leader looks at them again, even if nothing happens.
     var hostDues: [Instant] {
         [
-            hostWatch.endingsDueAt, hostWatch.shortagesForgottenAt,
+            hostWatch.endingsDueAt, hostWatch.shortagesOverAt,
             leadsSince.map { $0 + ControllerTurn.timeToHearAll },
         ].compactMap { $0 }
     }

@@ -69,7 +69,7 @@ extension ControllerTurn {
             application: application ?? subject.application ?? (concerned.count == 1 ? concerned.first : nil),
             incident: incident,
             title: title,
-            details: details,
+            details: details + (severity == .page ? [subject.lastLine(of: incident)] : []),
             at: now.wall,
             drill: subject.isDrill
         )
@@ -127,6 +127,24 @@ extension ControllerTurn {
         )
         record(.question(.asked(question)))
         raise(about, "\(application): \(text)", details: ["answer with: holdfast approve \(question.id)"])
+    }
+}
+
+extension IncidentSubject {
+    /// Every page ends with one whole command that is safe to type: it shows the trouble as it is then, and changes nothing.
+    func lastLine(of incident: IncidentID?) -> String {
+        let words: String =
+            switch self {
+            case .region(let region, _), .verdict(let region, _): "explain \(region)"
+            case .execution(let execution, _): "executions show \(execution)"
+            case .guardians, .fence, .check, .verdicts, .leases: "agents"
+            case .exposure(let application): "objectives \(application)"
+            case .dnsNeighbours, .obstacles, .controller, .certificates, .shortages: "ready"
+            case .drill: "drill list"
+            case .restored, .quorum: "status"
+            case .dns, .store: incident.map { "incidents show \($0)" } ?? "status"
+            }
+        return "to see how it stands: holdfast \(words)"
     }
 }
 

@@ -38,6 +38,7 @@ extension ControllerTurn {
             [
                 "\(reason), reported by controller \(machine.settings.id) after \(QuorumWatch.patience.text)",
                 "until this is fixed, nothing moves, automatically or by order; leases are still renewed",
+                IncidentSubject.quorum.lastLine(of: nil),
             ],
             to: channels(for: nil)
         )

@@ -87,7 +87,8 @@ extension ControllerTurn {
         machine.readiness.spokenFor = (leader, channels)
         let (title, key) = (Self.title(of: leader), IncidentSubject.controller(leader).deduplicationKey)
         let news = channels.filter { !before.contains($0) }
-        let details = muted.map(\.words) + ["it is the leader, so other messages may not get through there either"]
+        let warning = "it is the leader, so other messages may not get through there either"
+        let details = muted.map(\.words) + [warning, IncidentSubject.controller(leader).lastLine(of: nil)]
         notifyWithoutQuorum(.page, key, title, details, to: news)
         let old = before.filter { !channels.contains($0) }
         notifyWithoutQuorum(.resolved, key, "resolved: \(title)", ["\(leader) can send messages there again"], to: old)

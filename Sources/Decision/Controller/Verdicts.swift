@@ -160,8 +160,9 @@ extension ControllerTurn {
                 )
             )
         )
-        let isActive = machine.cluster.applications[pair.application]?.assignment.region == pair.region
-        guard isActive, verdict != .healthy else { return }
+        guard let state = machine.cluster.applications[pair.application], state.assignment.region == pair.region,
+            verdict != .healthy
+        else { return }
         if let before, verdict.isNoWorse(than: before),
             let open = machine.cluster.openIncident(about: .region(pair.region, pair.application))
         {
@@ -173,7 +174,7 @@ extension ControllerTurn {
             about: pair.region,
             of: pair.application,
             verdict.words(onActive: pair.region),
-            details: evidence + advice(on: verdict, pair.application)
+            details: evidence + advice(on: verdict, failing: judge?.assessment?.failingChecks ?? [], state)
                 + (judge?.assessment?.needsAPerson == true ? [Self.advice(toMove: pair.application)] : []),
             verdict: verdict
         )
@@ -184,10 +185,15 @@ extension ControllerTurn {
         "other regions have not seen it up since the plan was applied, so nothing moves by itself: if it stays down, run holdfast failover \(application) --reason …"
     }
 
-    /// Nothing moves by itself away from a region that others see up.
-    private func advice(on verdict: Verdict, _ application: ApplicationID) -> [String] {
-        verdict == .isolated
-            ? ["its agents are silent, so its leases end; to move it: holdfast failover \(application) --reason …"] : []
+    /// What to do where nothing happens by itself. Nothing moves away from a region that others see up.
+    private func advice(on verdict: Verdict, failing: [CheckID], _ state: ApplicationState) -> [String] {
+        switch verdict {
+        case .healthy, .unknown: []
+        case .isolated: ["its agents are silent, so its leases end; to move it: \(state.failoverByHand)"]
+        case .degraded, .failed, .unreachable:
+            state.plan.scenarios.contains { $0.when.isMet(by: verdict, failing: failing) }
+                ? [] : [state.adviceWithoutScenario(on: verdict)]
+        }
     }
 
     /// A region that is healthy again ends its incident, once nothing is under way for the application.
@@ -294,5 +300,23 @@ extension Verdict {
         case .degraded: [.failed, .unreachable, .isolated, .unknown].contains(other)
         case .healthy, .isolated, .unknown: false
         }
+    }
+}
+
+extension ApplicationState {
+    var failoverByHand: String { "holdfast failover \(plan.application) --reason …" }
+
+    /// For a verdict on the active region that starts no scenario.
+    func adviceWithoutScenario(on verdict: Verdict) -> String {
+        let wait =
+            "nothing happens by itself while \(assignment.region) is \(verdict.rawValue), since no scenario is for that"
+        return plan.scenarios.contains(where: \.movesRegion)
+            ? "\(wait): repair it, or move the application: \(failoverByHand)" : wait
+    }
+}
+
+extension Trigger {
+    func isMet(by verdict: Verdict, failing: [CheckID]) -> Bool {
+        verdicts.contains(verdict) && (checks.isEmpty || checks.contains(where: failing.contains))
     }
 }

@@ -48,6 +48,8 @@ package struct TargetState: Hashable, Sendable {
     package var databasesWithoutSource: [String]
     /// It has an agent that can hold the lease, where the plan fences by leases.
     package var hasGuardian: Bool
+    /// Checks of web pages that have never been up behind its closed fence.
+    package var pagesNeverUp: [CheckID] = []
 }
 
 /// The gates before a failover, in the order in which they are listed to people.
@@ -170,7 +172,11 @@ extension GateInputs {
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"
             let news = target.isRecovering ? ", but pass again: try again in a moment" : ""
-            return "checks of \(target.region) are down: \(failing)\(news) (\(remedy))"
+            // Most health pages ask the database, which Holdfast itself keeps closed.
+            let cause = target.pagesNeverUp.first.map {
+                "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not"
+            }
+            return "checks of \(target.region) are down: \(failing)\(news)\(cause ?? "") (\(remedy))"
         }
         guard unfenceableDatabases.isEmpty else {
             if let sourceVerdict, [.failed, .unreachable].contains(sourceVerdict) {
@@ -190,5 +196,5 @@ extension GateInputs {
 
 extension Duration {
     /// In whole minutes, and enough for the time that it takes to say it: what is lost grows while a region is silent.
-    fileprivate var withRoom: String { "\(wholeMilliseconds / 30_000 + 1)m" }
+    var withRoom: String { "\(wholeMilliseconds / 30_000 + 1)m" }
 }

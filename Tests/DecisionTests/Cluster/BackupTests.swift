@@ -31,7 +31,9 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(10)) { !Self.pages(cluster, "the backups fail").isEmpty })
         cluster.run(for: .seconds(60))
         let pages = Self.pages(cluster, "the backups fail")
-        #expect(pages.count == 1 && pages.first?.details == ["b, agent b1: too old", "b, agent b2: too old"])
+        #expect(
+            pages.count == 1 && pages.first?.details.dropLast() == ["b, agent b1: too old", "b, agent b2: too old"]
+        )
         cluster.backups.bad = []
         _ = try #require(cluster.run(atMost: .seconds(10)) { cluster.pages.last?.severity == .resolved })
     }

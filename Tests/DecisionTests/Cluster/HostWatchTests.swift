@@ -78,15 +78,16 @@ import Testing
         #expect(Self.titles(cluster, .page, words).count == 1, "once")
         guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw CancellationError() }
         #expect(views.first?.notes?.contains("\(words): less than 5 % is left: make room") == true, "\(views)")
+        say([])
+        _ = try #require(cluster.run(atMost: .seconds(15)) { Self.titles(cluster, .resolved, words).count == 1 })
         for _ in 1...3 {
-            say([])
             cluster.run(for: .seconds(600))
             say([Shortage("the disk of /srv", "less than 5 % is left: make room")])
+            say([])
         }
-        #expect(Self.titles(cluster, .page, words).count == 1, "what comes and goes is one trouble")
-        say([])
-        _ = try #require(cluster.run(atMost: .seconds(1900)) { Self.titles(cluster, .resolved, words).count == 1 })
+        #expect(Self.titles(cluster, .page, words).count == 2, "what has come back, and comes and goes, is one trouble")
+        _ = try #require(cluster.run(atMost: .seconds(1900)) { Self.titles(cluster, .resolved, words).count == 2 })
         say([Shortage("the disk of /srv", "nothing is left: make room")])
-        #expect(Self.titles(cluster, .page, words).count == 2)
+        #expect(Self.titles(cluster, .page, words).count == 3)
     }
 }

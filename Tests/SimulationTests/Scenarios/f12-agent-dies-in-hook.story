@@ -17,7 +17,7 @@
    6.16  b1           lets app1 be written in b
    9.35  b2           starts
    9.81  b2           lets app1 be written in b
-  37.62  controller1  app1-1: deploy is in doubt: its answer was lost (the agent was restarted before the hook ended); inspection: interrupted on b1
+  37.62  controller1  app1-1: deploy is in doubt: its answer was lost (b1 was restarted before the hook ended); inspection: interrupted on b1
   37.62  people       are paged: app1-1: deploy needs a person, and customers cannot use the application until then
   40.00  WORLD        order skip of app1
   40.00  controller1  app1-1: deploy skipped by ada: done by hand

@@ -41,11 +41,13 @@ struct ControllerRule: LintRule {
             let message = "the only controller is in \(region.id) and would fail with it; move it elsewhere"
             return Finding(.error, .controllerPlacement, at: path[region.id], message)
         }
+        let ttl = context.plan.detection.lease.ttl.text
+        let cost = context.plan.fencing == .lease ? "customers cannot write after \(ttl), " : ""
         let message = """
-            a single controller cannot tell whether it is cut off itself, and nothing is decided while it is down; \
-            run three
+            while the only controller is down or cut off, \(cost)nothing is moved, and no one is paged; run three, or at least \
+            set dead_man in controller.yaml
             """
-        return inside + [Finding(.warning, .controllerPlacement, at: path, message)] + ttl(context)
+        return inside + [Finding(.warning, .controllerPlacement, at: path, message)] + self.ttl(context)
     }
 
     /// While the only controller is down, no lease is renewed; before a planned restart it grants long ones.
