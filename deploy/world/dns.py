@@ -1,5 +1,6 @@
 """One DNS question for an address (RFC 1035), as a customer's resolver asks it."""
 
+import ipaddress
 import os
 import socket
 import struct
@@ -12,14 +13,16 @@ class Answer(NamedTuple):
 
 
 NO_ANSWER = Answer([], 0)
+A, AAAA = 1, 28
 
 
 def ask(server, name, timeout=1.0):
-    """The A records of a name; without addresses where no good answer comes in time."""
+    """The addresses of a name, of the family of the server's own; none where no good answer comes in time."""
+    family, kind = (socket.AF_INET6, AAAA) if ":" in server else (socket.AF_INET, A)
     number = os.urandom(2)
     labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
-    question = labels + b"\0" + struct.pack(">HH", 1, 1)
-    with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as link:
+    question = labels + b"\0" + struct.pack(">HH", kind, 1)
+    with socket.socket(family, socket.SOCK_DGRAM) as link:
         link.settimeout(timeout)
         try:
             link.connect((server, 53))
@@ -37,8 +40,8 @@ def parse(message, number, start):
     for _ in range(answers):
         place = after_name(message, place)
         kind, _, seconds, length = struct.unpack(">HHIH", message[place:place + 10])
-        if kind == 1:
-            addresses.append(socket.inet_ntoa(message[place + 10:place + 14]))
+        if kind in (A, AAAA):
+            addresses.append(str(ipaddress.ip_address(message[place + 10:place + 10 + length])))
             ttl = seconds
         place += 10 + length
     return Answer(addresses, ttl)

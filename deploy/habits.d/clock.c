@@ -1,0 +1,20 @@
+// A wall clock that is CLOCK_AHEAD seconds off, for LD_PRELOAD. libfaketime also moves Swift's timers, which run on other clocks.
+#define _GNU_SOURCE
+#include <stdlib.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+int clock_gettime(clockid_t clock, struct timespec *now) {
+    int result = (int)syscall(SYS_clock_gettime, clock, now);
+    const char *ahead = getenv("CLOCK_AHEAD");
+    if (result == 0 && clock == CLOCK_REALTIME && ahead) now->tv_sec += atol(ahead);
+    return result;
+}
+
+time_t time(time_t *place) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (place) *place = now.tv_sec;
+    return now.tv_sec;
+}

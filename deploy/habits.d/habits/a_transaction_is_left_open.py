@@ -1,0 +1,7 @@
+"""Somebody has typed BEGIN, and gone to lunch."""
+
+from company import Company
+
+
+def morning(company: Company) -> None:
+    company.servers.begin_session(company.servers.home, "BEGIN; INSERT INTO orders VALUES ('never confirmed');")

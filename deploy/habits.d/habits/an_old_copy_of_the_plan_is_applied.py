@@ -1,0 +1,13 @@
+"""Two people have the plan on their laptops, and one has not pulled (hashicorp/nomad#2569)."""
+
+from company import Company
+
+TOLD = "queue"
+
+
+def morning(company: Company) -> None:
+    company.plan["checks"]["queue"] = {"uses": "http", "with": {"url": "{{region.endpoints.web}}/health"}}
+    company.apply_plan()
+    del company.plan["checks"]["queue"]
+    company.said.clear()
+    company.apply_plan()

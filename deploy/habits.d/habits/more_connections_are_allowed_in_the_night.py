@@ -1,0 +1,10 @@
+"""When all customers come back at once, somebody raises max_connections on the new primary."""
+
+from company import Company
+
+
+def night(company: Company) -> None:
+    servers = company.servers
+    with company.stopping_the_shop():
+        servers.set(servers.away, max_connections=150)
+        servers.away.do(f"systemctl restart {servers.unit}")

@@ -1,0 +1,18 @@
+"""Networks die slowly: the link between the regions goes some seconds before the rest."""
+
+import time
+
+from company import Company
+from world.programs import run
+
+ABOUT = "replication"
+
+
+def afternoon(company: Company) -> None:
+    run("nft", "add table inet link { chain through { type filter hook forward priority 0; iifname east oifname west "
+               f"tcp sport {company.servers.port} drop; }}; }}")
+    time.sleep(2)
+
+
+def night(company: Company) -> None:
+    run("nft", "delete table inet link")

@@ -1,0 +1,11 @@
+"""Who may lose no order has the standby confirm each."""
+
+from company import Company
+
+ABOUT = "replication"
+
+
+def files(company: Company) -> None:
+    servers = company.servers
+    servers.set(servers.home, synchronous_standby_names=f'"{servers.version}/main"')
+    servers.sql(servers.home, "SELECT pg_reload_conf()")

@@ -1,0 +1,17 @@
+"""Logs of the system and files of containers fill /run (coreos/bugs#2019)."""
+
+from company import Company
+
+TOLD = "/run/holdfast"
+
+
+def files(company: Company) -> None:
+    company.servers.home.fill("/run", leaving=0.09)
+
+
+def morning(company: Company) -> None:
+    company.servers.home.fill("/run")
+
+
+def mend(company: Company) -> None:
+    company.servers.home.do("rm -f /run/somebodys.log")

@@ -1,0 +1,7 @@
+"""An upgrade of the package restarts the only controller."""
+
+from company import Company
+
+
+def afternoon(company: Company) -> None:
+    company.controller.do("systemctl restart holdfast-controller")

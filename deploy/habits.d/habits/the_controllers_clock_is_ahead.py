@@ -1,0 +1,15 @@
+"""A controller in a small virtual machine has no one who looks at its clock."""
+
+from company import Company
+
+TOLD = "synchronise"
+ABOUT = "key"
+
+
+def files(company: Company) -> None:
+    company.controller.set_clock("holdfast-controller", 180)
+
+
+def mend(company: Company) -> None:
+    company.controller.set_clock("holdfast-controller", 0)
+    company.controller.do("systemctl restart holdfast-controller")

@@ -1,0 +1,14 @@
+"""The small host of the controller has its logs on the same disk (hashicorp/consul#665)."""
+
+from company import Company
+
+TOLD = "filling up"
+
+
+def hosts(company: Company) -> None:
+    company.controller.add_disk("/var/lib/holdfast", 200)
+    company.controller.fill("/var/lib/holdfast", leaving=0.09)
+
+
+def mend(company: Company) -> None:
+    company.controller.do("rm /var/lib/holdfast/somebodys.log")

@@ -1,0 +1,8 @@
+"""Unattended upgrades restart PostgreSQL."""
+
+from company import Company
+
+
+def afternoon(company: Company) -> None:
+    servers = company.servers
+    servers.away.do(f"systemctl restart {servers.unit}")

@@ -1,0 +1,14 @@
+"""Who has moved a resolver finds its old address in /etc/resolv.conf for years."""
+
+from company import Company
+
+ABOUT = "names resolver"
+
+
+def outline(company: Company) -> None:
+    company.name_hosts()
+
+
+def afternoon(company: Company) -> None:
+    for host in company.hosts:
+        host.write("/etc/resolv.conf", f"nameserver {company.outside.network[54]}\nnameserver {company.names.host.address}\n")

@@ -1,0 +1,7 @@
+"""People paste the address of a page as their browser shows it."""
+
+from company import Company
+
+
+def files(company: Company) -> None:
+    company.plan["checks"]["web"]["with"]["url"] = "{{region.endpoints.web}}/zustand/münchen?für=alle"
