@@ -88,15 +88,16 @@ class Daylight:
         if ready.code == NO_LEADER:
             return False
         view = ready.view[0]
-        obstacles = [f"{one['reason']}\n{one.get('remedy', '')}" for one in view["obstacles"]]
         # What stops only planned moves is a note.
-        for text in obstacles + [note for note in view["notes"] if note.startswith("switchover: ")]:
+        obstacles = [f"{one['reason']}\n{one.get('remedy', '')}" for one in view["obstacles"]]
+        obstacles += [note for note in view["notes"] if note.startswith("switchover: ")]
+        for text in obstacles:
             if named := self.named_in(text):
                 self.company.holdfast("ready")
                 self.expect_refusal(named)
                 self.mend(named, text)
                 return False
-        return bool(view["isReady"]) and not self.untold
+        return bool(view["isReady"]) and not obstacles and not self.untold
 
     def expect_refusal(self, habits: list[Habit]) -> None:
         """`holdfast ready` says no for them."""

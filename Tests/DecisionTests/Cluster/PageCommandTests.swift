@@ -50,7 +50,9 @@ import Testing
     }
 
     @Test func pageSaysWhenNoScenarioIsForTheTrouble() {
-        let cluster = Cluster.healthy()
+        var plan = Plan.example()
+        plan.checks[1].isCritical = true
+        let cluster = Cluster.healthy(plan)
         cluster.unready = ["a"]
         cluster.run(for: .seconds(30))
         let advice = cluster.pages.flatMap(\.details).filter {
@@ -77,7 +79,9 @@ import Testing
     }
 
     @Test func readySaysWhyDNSCannotBeRead() {
-        let cluster = Cluster.healthy()
+        var plan = Plan.example()
+        plan.dns = [DNSGroup(id: "public", uses: "rfc2136", with: ["zone": "example.com"], records: [])]
+        let cluster = Cluster.healthy(plan)
         cluster.adoptDNS("public")
         cluster.dns = .unseen("BADSIG")
         cluster.run(for: .seconds(60))
@@ -96,7 +100,7 @@ import Testing
 
     @Test func pageAboutAFailedHookNamesItsHost() throws {
         let cluster = Cluster.healthy()
-        for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.openHook = .failed(exitCode: 2, summary: "no file") }
+        for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.hookEnding = .failed(exitCode: 2, summary: "no file") }
         cluster.kill("a")
         cluster.run(for: .seconds(60))
         let page = try #require(cluster.pages.first { $0.title.contains("needs a person") })

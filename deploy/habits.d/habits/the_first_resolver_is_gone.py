@@ -10,5 +10,10 @@ def outline(company: Company) -> None:
 
 
 def afternoon(company: Company) -> None:
-    for host in company.hosts:
+    # Those of the active region are lost with it. With five seconds for each look-up, their rejoin would take minutes.
+    for host in (*company.west.hosts, *company.witness.hosts):
         host.write("/etc/resolv.conf", f"nameserver {company.outside.network[54]}\nnameserver {company.names.host.address}\n")
+
+
+def night(company: Company) -> None:
+    company.servers.away.write("/etc/resolv.conf", f"nameserver {company.names.host.address}\n")
