@@ -33,6 +33,21 @@ package struct SystemSettings: Hashable, Sendable {
         set(Self.source, to: source.text)
     }
 
+    /// Takes from the server's earlier settings those that belong to its host, where these have come from another server.
+    package mutating func keepHost(of earlier: SystemSettings) {
+        func isOfHost(_ line: String) -> Bool { Self.ofHost.contains(String(Self.name(of: line))) }
+        lines = lines.filter { !isOfHost($0) } + earlier.lines.filter(isOfHost)
+    }
+
+    private static let ofHost: Set = [
+        "listen_addresses", "port", "unix_socket_directories", "cluster_name", "ssl_cert_file", "ssl_key_file",
+    ]
+
+    /// What a restore to a point in time leaves behind. A standby would stop there, or promote itself.
+    package static let recoveryTargets = [
+        "recovery_target", "recovery_target_lsn", "recovery_target_name", "recovery_target_time", "recovery_target_xid",
+    ]
+
     /// Gives a setting one value, whether it had any or not.
     package mutating func set(_ name: String, to value: String) {
         lines.removeAll { Self.name(of: $0) == name }
@@ -40,9 +55,10 @@ package struct SystemSettings: Hashable, Sendable {
     }
 
     private static let source = "primary_conninfo"
-    private static let loneliness = [
-        line(source, ""), line("restore_command", ""), line("recovery_target_timeline", "current"),
-    ]
+    private static let loneliness =
+        [
+            line(source, ""), line("restore_command", ""), line("recovery_target_timeline", "current"),
+        ] + recoveryTargets.map { line($0, "") }
     /// Names with a dot are free for others (20.16), and every client can read the value.
     private static let mark = "holdfast.fenced"
     private static let standbyName = "holdfast.was_standby"

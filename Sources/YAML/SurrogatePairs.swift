@@ -10,11 +10,16 @@ enum SurrogatePairs {
         // Only the parser knows where quotes are. So it reads the text with a character of its own for each pair.
         let marked = pairs.enumerated().map { Pair($1.start, firstMark + UInt32($0)) }
         let events = EventStream(replacing(marked, in: bytes))
-        var decoded: Set<UInt32> = []
+        var (decoded, depth) = (Set<UInt32>(), 0)
         // After a mistake, which the real reading then finds too, no pair is in the way any more.
-        while let event = try? events.next(), !events.isAtEnd {
-            guard case .scalar(let text, _) = event.kind else { continue }
-            decoded.formUnion(text.unicodeScalars.lazy.map(\.value).filter { $0 >= firstMark })
+        while depth <= TreeBounds.deepest, let event = try? events.next(), !events.isAtEnd {
+            switch event.kind {
+            case .scalar(let text, _):
+                decoded.formUnion(text.unicodeScalars.lazy.map(\.value).filter { $0 >= firstMark })
+            case .listStart, .tableStart: depth += 1
+            case .end: depth -= 1
+            case .alias, .other: break
+            }
         }
         let quoted = zip(pairs, marked).filter { decoded.contains($1.value) }.map(\.0)
         let unread = events.isAtEnd ? [] : pairs.filter { $0.start > quoted.last?.start ?? -1 }

@@ -38,8 +38,10 @@ extension FencingConfiguration {
         encoder.outputFormatting = [.sortedKeys]
         do {
             let bytes = Array(try encoder.encode(self))
-            for isAtBoot in [false, true] {
-                try DurableFile.replace(directories.fencesFile(atBoot: isAtBoot), with: bytes)
+            for file in [false, true].map(directories.fencesFile) {
+                // A full disk must not keep an agent from starting again.
+                guard FileManager.default.contents(atPath: file) != Data(bytes) else { continue }
+                try DurableFile.replace(file, with: bytes)
             }
         } catch {
             throw error as? PortError ?? PortError(.unavailable, "the fences cannot be encoded: \(error)")

@@ -58,6 +58,7 @@ import Testing
     func aDeepTextIsRefused(depth: Int) {
         let flow = "a: " + String(repeating: "[", count: depth) + String(repeating: "]", count: depth)
         #expect([.tooLarge, .yamlSyntax].contains(code(of: flow)))
+        #expect([.tooLarge, .yamlSyntax].contains(code(of: #"b: "\ud83c\udf89"\#n"# + flow)))
         #expect([.tooLarge, .yamlSyntax].contains(code(of: String(repeating: "- ", count: depth) + "x")))
     }
 }

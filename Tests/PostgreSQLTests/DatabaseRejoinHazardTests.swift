@@ -172,10 +172,32 @@ import Testing
         let (old, new) = try await host.diverged(settings: ServerHost.hints.merging(archive) { $1 })
         try await rejoin(try host.order(on: old, source: new))
         #expect(
-            printed.text.contains("waits for its archive") && printed.output("method") == "rewind",
+            printed.text.contains("its archive hangs") && printed.output("method") == "rewind",
             "\(printed.text)"
         )
         try await host.requireEqual(old, new)
+    }
+
+    /// The fence starts it as a standby, which must not promote itself either.
+    @Test func targetsThatARestoreHasLeftDoNotKeepItFromFollowing() async throws {
+        let (old, new) = try await host.diverged()
+        let left =
+            "recovery_target = 'immediate'\nrecovery_target_action = 'promote'\nrecovery_target_timeline = 'current'\n"
+        try Program("sh", "-c", #"printf %s "$1" >>"$2""#, "sh", left, "\(old.directory)/postgresql.conf")
+            .expectSuccess()
+        try await DatabaseFence(try host.order(on: old, source: new), stops: false).run()
+        #expect(try old.execute("SELECT pg_is_in_recovery(), current_setting('recovery_target')") == "t|")
+        try await rejoin(try host.order(on: old, source: new))
+        #expect(printed.text.contains("recovery_target is immediate here"), "\(printed.text)")
+        try await host.requireEqual(old, new)
+    }
+
+    @Test func settingsOfItsHostStayAndOthersComeFromTheSource() async throws {
+        let (old, new) = try await host.diverged()
+        try old.execute("ALTER SYSTEM SET cluster_name = 'old'", "ALTER SYSTEM SET work_mem = '2MB'")
+        try new.execute("ALTER SYSTEM SET cluster_name = 'new'", "ALTER SYSTEM SET work_mem = '3MB'")
+        try await rejoin(try host.order(on: old, source: new))
+        #expect(try old.execute("SHOW cluster_name") == "old" && old.execute("SHOW work_mem") == "3MB")
     }
 
     // MARK: Where the data lie

@@ -164,7 +164,9 @@ package struct DatabaseRejoin {
         // A running server that was fenced ignores new settings about its source.
         if try files.isFenced { try await files.stop() }
         guard try await files.hasFirstLog(with: leader) else { return false }
+        try await files.restoreSettingsOfHost()
         try await files.follow(leader.place)
+        if try await files.dropRecoveryTargets() { try await files.stop() }
         if let settings = try? await files.control().leastSettings { try await files.raiseSettings(to: settings) }
         try await files.start()
         return try await order.waitUntilFollowing(leader)

@@ -28,6 +28,12 @@ extension KeptRows {
         WHERE relkind IS NULL OR relkind IN ('r', 'S')
         ORDER BY relkind, oid::regclass::text;
 
+        SELECT DISTINCT format('-- %s has triggers. What they wrote is here too; so that they do not run again: %s', tgrelid::regclass,
+            'SET session_replication_role = replica;')
+        FROM pg_trigger JOIN pg_proc ON pg_proc.oid = tgfoid
+        WHERE NOT tgisinternal AND pronamespace::regnamespace::text <> 'holdfast'
+            AND ',' || :'changes' LIKE '%,' || pg_relation_filenode(tgrelid) || ' %';
+
         -- What is no row of a table.
         SELECT format('-- Created or changed here: %s. Its definition is in the old data: pg_dump --schema-only', object)
         FROM (

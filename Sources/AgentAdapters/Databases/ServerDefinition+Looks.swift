@@ -90,7 +90,7 @@ extension ServerDefinition {
         }
         guard !denied.isEmpty else { return nil }
         let grant = "GRANT EXECUTE ON FUNCTION \(denied.joined(separator: ", ")) TO that role"
-        return .mistake("\(key): its role lacks rights: on the primary, in the same database, \(grant)")
+        return .missingRights("\(key): its role lacks rights: on the primary, in the same database, \(grant)")
     }
 }
 
@@ -98,8 +98,17 @@ extension ServerDefinition {
 enum SourceTrouble {
     /// It stays until a person corrects something.
     case mistake(String)
+    /// It can follow, and cannot rejoin.
+    case missingRights(String)
     /// The other server may be away, or behind its closed fence.
     case silence(String)
 
-    var mistake: String? { if case .mistake(let text) = self { text } else { nil } }
+    /// Why these actions would fail; `nil` where that is not known.
+    var defect: (text: String, actions: [DatabaseAction])? {
+        switch self {
+        case .mistake(let text): (text, [.rejoin, .follow])
+        case .missingRights(let text): (text, [.rejoin])
+        case .silence: nil
+        }
+    }
 }

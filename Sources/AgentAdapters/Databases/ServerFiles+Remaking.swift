@@ -40,6 +40,11 @@ extension ServerFiles {
             let arguments = [data, "./\(name)", "\(ownFiles).new", unreadable]
             try await programs.run(["sh", "-c", Self.saving, "sh"] + arguments)
         }
+        // After an interrupted rejoin, one that is there already is the server's own.
+        let earlier = "\(ownFiles).new/\(Self.earlierSettings)"
+        if try exists(settingsFile), try !exists(earlier) {
+            try await programs.run(["cp", "-p", settingsFile, earlier])
+        }
         if try exists(unreadable) {
             tell("\(definition.owner) cannot read some files in the data directory: they were moved to \(unreadable)")
         }

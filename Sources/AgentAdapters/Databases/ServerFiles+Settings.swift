@@ -78,6 +78,32 @@ extension ServerFiles {
         try await reload()
     }
 
+    /// Takes back the settings that would keep a standby from following its source for good, from its next start on.
+    ///
+    /// - Returns: whether there were any.
+    func dropRecoveryTargets() async throws(PortError) -> Bool {
+        var isChanged = false
+        for (name, value) in SystemSettings.recoveryTargets.map({ ($0, "") }) + [("recovery_target_timeline", "latest")]
+        {
+            guard let own = await setting(name), own != value else { continue }
+            try await change { $0.set(name, to: value) }
+            tell("\(name) is \(own) here, with which it would not follow: set it to '\(value)'")
+            isChanged = true
+        }
+        return isChanged
+    }
+
+    /// Where a rebuilt server finds what `ALTER SYSTEM` had set before. The file of now has come from the source.
+    static let earlierSettings = "postgresql.auto.conf.before-rejoin"
+
+    /// Gives a rebuilt server its own addresses and names again.
+    func restoreSettingsOfHost() async throws(PortError) {
+        let file = "\(data)/\(Self.earlierSettings)"
+        guard let earlier = TextFile.read(file) else { return }
+        try await change { $0.keepHost(of: SystemSettings(earlier)) }
+        try await programs.run(["rm", file])
+    }
+
     /// Makes a standby use no replication slot, even if other files name one.
     func leaveSlot() async throws(PortError) {
         try await change { $0.set("primary_slot_name", to: "") }
@@ -150,7 +176,7 @@ extension ServerFiles {
         umask 077 && cat >"$1.new" && sync "$1.new" && mv -T "$1.new" "$1" && sync "${1%/*}"
         """
 
-    private var settingsFile: String { "\(data)/postgresql.auto.conf" }
+    var settingsFile: String { "\(data)/postgresql.auto.conf" }
     /// A server with this file starts as a standby (PostgreSQL 15, 27.2.2).
     private var signal: String { "\(data)/standby.signal" }
 }

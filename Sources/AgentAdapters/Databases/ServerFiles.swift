@@ -116,13 +116,26 @@ struct ServerFiles: Sendable {
         }
     }
 
-    /// A server that has saved everything still waits for its archive, for as long as that hangs.
+    /// A server that has saved everything still waits until its log is archived. Where the archive hangs, that never happens.
     private func endOnceSaved() async throws {
-        repeat { try await Task.sleep(for: .seconds(2)) } while (try? await control())?.isClean != true
-        guard !ServerProcesses(data: data).isEmpty else { return }
-        tell("the server has saved everything, and waits for its archive or a standby: ending it")
+        var (before, waiting, isSaved) = (Int.max, try unarchivedSegments, false)
+        repeat {
+            try await Task.sleep(for: Self.longestArchiving)
+            (before, waiting) = (waiting, try unarchivedSegments)
+            isSaved = try await control().isClean
+        } while !isSaved || waiting == 0 || waiting != before
+        tell(
+            "the server has saved everything, and its archive hangs: ending it, with \(waiting) segments of its log not archived"
+        )
         try await ServerProcesses(data: data).end()
     }
+
+    private var unarchivedSegments: Int {
+        get throws(PortError) { try names(in: "\(data)/pg_wal/archive_status").count { $0.hasSuffix(".ready") } }
+    }
+
+    /// For one segment.
+    private static let longestArchiving = Duration.seconds(10)
 
     /// Makes the supervisor of the server leave it stopped, even if it has stopped already.
     func leaveStopped() async throws(PortError) {

@@ -91,10 +91,9 @@ extension DatabaseDefinition {
     {
         guard let server, let text = try? place.connectionString(of: name, in: environment) else { return [:] }
         let mistake = await OwnThread.run { server.mistakenData(of: text, named: name) }
-        let refusal =
-            mistake == nil ? await server.troubleWithSource(of: name, at: text, in: environment)?.mistake : nil
-        let concerned: [DatabaseAction] = mistake == nil ? [.rejoin, .follow] : [.fence, .unfence, .rejoin, .follow]
-        guard let defect = mistake ?? refusal else { return [:] }
+        let trouble = mistake == nil ? await server.troubleWithSource(of: name, at: text, in: environment) : nil
+        guard let (defect, concerned) = mistake.map({ ($0, [.fence, .unfence, .rejoin, .follow]) }) ?? trouble?.defect
+        else { return [:] }
         return Dictionary(uniqueKeysWithValues: actions.filter(concerned.contains).map { ($0.hook(for: name), defect) })
     }
 

@@ -89,7 +89,7 @@ extension DatabaseDefinition {
             let trouble = await server?.troubleWithSource(of: name, at: text, in: environment).map { trouble in
                 switch trouble {
                 case .mistake(let text): SetupFinding.error(text)
-                case .silence(let text): SetupFinding.warning(text)
+                case .missingRights(let text), .silence(let text): SetupFinding.warning(text)
                 }
             }
             let gap = try? await gap(in: fences, of: name, in: environment)

@@ -18,7 +18,7 @@ package struct CommandLineTool: Sendable {
         guard let reason = environment.terminal.outputFailure else { return result }
         environment.complain(
             "error",
-            "the output is incomplete: \(reason); what the command has changed stays so",
+            "the output is incomplete: \(reason)",
             .bad
         )
         return result == code(.done) ? code(.failed) : result

@@ -20,7 +20,7 @@
   11.52  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
   11.52  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   11.52  controller2  app1-1: deploy begins, try 1 on b1
-  11.52  controller2  app1-1: deploy refused: b1 refuses: this agent cannot write its state to disk
+  11.52  controller2  app1-1: deploy refused: this agent cannot write its state to disk (agent b1)
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
   11.53  people       are paged: app1-1: deploy needs a person, and customers cannot use the application until then
   14.45  b1           is gone
@@ -74,7 +74,7 @@
   32.30  customers    write app1 in b again, after 27s500ms without
   39.12  people       are paged: losing one more controller fences b
 
-BROKEN  expect "deploy refused: this agent cannot write its state to disk": the story has no such line
+held    expect "deploy refused: this agent cannot write its state to disk"
 held    expect a page about "deploy needs a person"
 held    expect app1 is not written in b before 24s
 held    expect app1 is served in the end by b
