@@ -6,7 +6,11 @@ binaries=
 arguments=()
 while [ $# -gt 0 ]; do
     case $1 in
-        --binaries) binaries=$(cd "${2:?--binaries needs a directory}" && pwd); shift ;;
+        --binaries)
+            [ -d "${2-}" ] || { echo "$0: --binaries needs the directory of the built programs, not '${2-}'" >&2; exit 2; }
+            binaries=$(cd "$2" && pwd)
+            shift
+            ;;
         # The script's first comment; behind a command it is a question about that.
         -h | --help)
             [ ${#arguments[@]} -gt 0 ] || { sed -n '2,/^[^#]/s/^# \{0,1\}//p' "$0"; exit 0; }

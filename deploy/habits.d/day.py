@@ -5,6 +5,7 @@ It prints one JSON object, and leaves its diary and the hosts' logs in the direc
 
 import json
 import math
+import os
 import re
 import shutil
 import sys
@@ -152,9 +153,11 @@ class Day:
             told = self.type_on(old)
             # The rows that only the old primary had.
             for file in set(re.findall(r"/\S+\.sql\b", told)):
-                self.servers.sql(self.active, old.do(f"cat {file}"), "shop")
+                # As `psql -f` does: a row whose key is taken is refused, and the others go on.
+                self.servers.sql(self.active, "\\unset ON_ERROR_STOP\n" + old.do(f"cat {file}"), "shop")
         self.expect_orders_in(self.active, "after the rejoin, nor in the file that it names")
         self.daylight.expect_ready(5)
+        self.outage = (self.outage[0], time.monotonic())
 
     def type_on(self, old: Host) -> str:
         """Types what `holdfast ready` names for that host, and the command with which that goes on. Returns what the last one said."""
@@ -203,7 +206,6 @@ class Day:
     def end(self, before: set[str]) -> None:
         company = self.company
         self.daylight.expect_ready(6)
-        self.outage = (self.outage[0], time.monotonic())
         with by_rule(6):
             newest = next(one.name for one in reversed(orders(self.active)) if one.outcome == "taken")
             company.wait("the standby to follow", lambda: newest in self.kept(self.servers.away))
@@ -227,6 +229,8 @@ class Day:
 
 
 def main() -> None:
+    if os.getppid() != 1 or run("ip", "-oneline", "link", "show", "up"):
+        sys.exit("a day would change this machine unless it has namespaces of its own: run deploy/habits")
     binaries, directory = map(Path, sys.argv[1:3])
     disks, diary = directory / "disks", Diary(directory / "diary")
     disks.mkdir()
@@ -241,7 +245,7 @@ def main() -> None:
         outcome = {"lacks": str(lack)}
     except Failure as failure:
         outcome = {"reason": f"the world could not be made: {failure}"}
-    diary.note(json.dumps(outcome))
+    diary.note(*map(str, outcome.values()))
     if "reason" in outcome:
         for host in company.hosts:
             if host.disks["/var/log"].exists():

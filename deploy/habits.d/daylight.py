@@ -74,6 +74,7 @@ class Daylight:
             ready = self.company.holdfast("ready")
             hold(3, not self.untold, f"no one is told in daylight of {self.untold}; `holdfast ready` says: {ready.text}")
             raise Broken(2, f"{failure}: {ready.text}{ready.error}") from failure
+        self.company.holdfast("ready")
         self.expect_checks_agree()
         minutes, seconds = next(iter(BOUND.findall(self.company.holdfast(f"plan lint {PLAN_FILE}").text)), ("", ""))
         self.bound = 60 * int(minutes or 0) + int(seconds or 0)
@@ -100,7 +101,7 @@ class Daylight:
         return bool(view["isReady"]) and not obstacles and not self.untold
 
     def expect_refusal(self, habits: list[Habit]) -> None:
-        """`holdfast ready` says no for them."""
+        """For when `holdfast ready` has said no because of them."""
         with by_rule(4):
             for option in "--dry-run", "":
                 answer = self.company.holdfast(f"switchover shop {option} --reason 'all the same'")
@@ -123,7 +124,7 @@ class Daylight:
         return [*side_by_side(check, company.agents), company.hear(company.controller.type("holdfast-controller --check"))]
 
     def expect_checks_agree(self) -> None:
-        """`holdfast ready` says yes."""
+        """For when `holdfast ready` has said yes."""
         errors = [line for one in self.check_hosts() if one.code != DONE for line in (one.text + one.error).splitlines()
                   if not line.startswith(("ok", "warning"))]
         hold(4, not errors, "`holdfast ready` says yes, and `--check` says:\n" + "\n".join(errors))

@@ -64,7 +64,7 @@ def known() -> dict[str, Habit]:
 
 
 def draw(seed: int) -> list[str]:
-    """Each habit has a lot of its own, so a new one changes only the worlds that draw it."""
+    """Each habit is ranked by its own hash, so a new one changes only the worlds that draw it."""
 
     def lot(name: str) -> bytes:
         return hashlib.sha256(f"{seed} {name}".encode()).digest()

@@ -31,7 +31,7 @@ while :; do sleep 3600 & wait; done
 
 
 class Diary:
-    """All that was typed and answered, and what else happened, for whoever looks into a failure."""
+    """What was typed and answered, but for questions that wait, and what else happened: for whoever looks into a failure."""
 
     def __init__(self, file: Path) -> None:
         self.file, self.began = file.open("w", buffering=1), time.monotonic()
@@ -133,8 +133,8 @@ class Host:
         for folder in (self.directory / "etc", self.directory / "work", *self.disks.values()):
             folder.mkdir(parents=True)
         self.power_on()
-        for name in "resolv.conf", "hosts", "environment":
-            self.file(f"/etc/{name}").unlink(missing_ok=True)
+        # It may be a link into /run.
+        self.file("/etc/resolv.conf").unlink(missing_ok=True)
         self.write("/etc/resolv.conf", f"nameserver {resolver}\n")
         self.write("/etc/hosts", "127.0.0.1 localhost\n::1 localhost\n")
         self.write("/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n")
@@ -182,7 +182,7 @@ class Host:
         self.file(place).mkdir(parents=True, exist_ok=True)
         self.disks[place] = disk
         self.power_off()
-        self.power_on()
+        self.boot()
 
     # Files
 
@@ -195,6 +195,9 @@ class Host:
     def write(self, path: str, text: str, mode: int | None = None) -> None:
         file = self.file(path)
         file.parent.mkdir(parents=True, exist_ok=True)
+        # From here, an absolute link would lead to a file of the real machine.
+        if file.is_symlink() and file.readlink().is_absolute():
+            file.unlink()
         file.write_bytes(text.encode())
         if mode is not None:
             file.chmod(mode)

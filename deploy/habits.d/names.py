@@ -6,7 +6,7 @@ ZONE, NAME = "example.com", "shop.example.com"
 KEY_FILE = "/etc/bind/holdfast.key"
 CONFIGURATION = """
 include "{key_file}";
-options {{ directory "/var/lib/bind"; listen-on-v6 {{ any; }}; recursion no; dnssec-validation no; notify no; {options} }};
+options {{ directory "/var/lib/bind"; listen-on-v6 {{ any; }}; recursion no; dnssec-validation no; notify no; }};
 controls {{ }};
 {zones}
 """
@@ -18,7 +18,7 @@ class NameServer:
     def __init__(self, host: Host) -> None:
         self.host = host
         self.records: list[str] = []
-        self.algorithm, self.options = "hmac-sha256", ""
+        self.algorithm = "hmac-sha256"
         self.policy = "allow-update { key holdfast; };"
         #: What stands around the zone ({zone}) in named.conf.
         self.zones = "{zone}"
@@ -34,7 +34,7 @@ class NameServer:
         head = ["$TTL 5", "@ IN SOA ns1 hostmaster 1 3600 600 86400 5", "@ IN NS ns1"]
         self.host.write(f"/var/lib/bind/{ZONE}", "\n".join([*head, *self.records, ""]))
         zone = f'zone "{ZONE}" {{ type primary; file "{ZONE}"; {self.policy} }};'
-        text = CONFIGURATION.format(key_file=KEY_FILE, options=self.options, zones=self.zones.replace("{zone}", zone))
+        text = CONFIGURATION.format(key_file=KEY_FILE, zones=self.zones.replace("{zone}", zone))
         self.host.write("/etc/bind/named.conf", text)
         self.host.serve("named", "/usr/bin/named -g -n 1")
         self.host.do(f"until dig +short +tries=1 +time=1 @localhost {ZONE} SOA | grep -q hostmaster; do sleep 0.05; done")

@@ -42,7 +42,6 @@ class Customer(threading.Thread):
         self.name_server = name_server
         #: Where and when the last order was taken.
         self.last = ("", 0.0)
-        self.is_over = threading.Event()
 
     def run(self) -> None:
         for number in count():
@@ -50,8 +49,7 @@ class Customer(threading.Thread):
             for address in dns.ask(self.name_server.address, NAME).addresses[:1]:
                 if self.order(address, f"customer-{number}"):
                     self.last = (address, asked)
-            if self.is_over.wait(self.PERIOD):
-                return
+            time.sleep(self.PERIOD)
 
     @staticmethod
     def order(address: str, name: str) -> bool:

@@ -2,8 +2,6 @@
 
 from company import Company
 
-ABOUT = "pager"
-
 
 def files(company: Company) -> None:
     company.plan["communications"]["channels"]["on-call"]["with"]["url"] = "http://alerts.example.net/pages"

@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "timeouts reader"
+
 
 def servers(company: Company) -> None:
     company.servers.set(max_standby_streaming_delay=-1)

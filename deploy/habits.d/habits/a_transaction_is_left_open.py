@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "timeouts"
+
 
 def morning(company: Company) -> None:
     company.servers.begin_session(company.servers.home, "BEGIN; INSERT INTO orders VALUES ('never confirmed');")

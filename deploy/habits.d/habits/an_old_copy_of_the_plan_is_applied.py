@@ -2,12 +2,11 @@
 
 from company import Company
 
-TOLD = "queue"
+TOLD = "applied: check queue"
 
 
 def morning(company: Company) -> None:
     company.plan["checks"]["queue"] = {"uses": "http", "with": {"url": "{{region.endpoints.web}}/health"}}
     company.apply_plan()
     del company.plan["checks"]["queue"]
-    company.said.clear()
     company.apply_plan()

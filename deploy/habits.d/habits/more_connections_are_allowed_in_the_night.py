@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "restart"
+
 
 def night(company: Company) -> None:
     servers = company.servers

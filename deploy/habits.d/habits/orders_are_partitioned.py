@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "table"
+
 
 def database(company: Company) -> None:
     company.servers.sql(company.servers.home, """SET ROLE shop; DROP TABLE orders;

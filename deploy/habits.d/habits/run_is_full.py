@@ -2,7 +2,7 @@
 
 from company import Company
 
-TOLD = "/run/holdfast"
+TOLD = "disk of /run/holdfast"
 
 
 def files(company: Company) -> None:
@@ -11,6 +11,7 @@ def files(company: Company) -> None:
 
 def morning(company: Company) -> None:
     company.servers.home.fill("/run")
+    company.servers.home.do("systemctl restart holdfast-agent")
 
 
 def mend(company: Company) -> None:

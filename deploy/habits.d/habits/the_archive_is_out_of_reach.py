@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "restart"
+
 
 def servers(company: Company) -> None:
     company.servers.set(archive_mode="on", archive_command="sleep 600")

@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "reader"
+
 
 def afternoon(company: Company) -> None:
     servers = company.servers

@@ -2,7 +2,7 @@
 
 from company import Company
 
-TOLD = "disk"
+TOLD = "disk of /var/lib/postgresql"
 ABOUT = "data"
 
 

@@ -16,4 +16,5 @@ def afternoon(company: Company) -> None:
 
 
 def night(company: Company) -> None:
-    company.servers.away.write("/etc/resolv.conf", f"nameserver {company.names.host.address}\n")
+    for host in (*company.west.hosts, *company.witness.hosts):
+        host.write("/etc/resolv.conf", f"nameserver {company.names.host.address}\n")

@@ -4,7 +4,7 @@ import json
 
 from company import Company
 
-TOLD = "fenced"
+TOLD = "fenced in a standby"
 ABOUT = "page"
 
 

@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "url"
+
 
 def files(company: Company) -> None:
     company.plan["checks"]["web"]["with"]["url"] = "{{region.endpoints.web}}/zustand/münchen?für=alle"

@@ -4,7 +4,7 @@ from company import Company
 from names import NAME
 
 TOLD = "AAAA"
-ABOUT = "addresses"
+ABOUT = "record addresses"
 
 
 def hosts(company: Company) -> None:

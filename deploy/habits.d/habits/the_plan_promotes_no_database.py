@@ -2,7 +2,7 @@
 
 from company import Company, as_yaml
 
-TOLD = "promote"
+TOLD = "no postgres.promote step"
 ABOUT = "notation"
 
 

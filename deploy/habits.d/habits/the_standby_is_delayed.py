@@ -2,8 +2,6 @@
 
 from company import Company
 
-ABOUT = "delay"
-
 
 def afternoon(company: Company) -> None:
     company.servers.set(company.servers.away, recovery_min_apply_delay="1h")

@@ -2,7 +2,7 @@
 
 from company import Company
 
-ABOUT = "scheme"
+ABOUT = "url"
 
 
 def files(company: Company) -> None:
