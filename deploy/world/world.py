@@ -5,7 +5,7 @@ from collections.abc import Callable
 from typing import Any
 
 from world import nameserver, network
-from world.answer import DONE, REFUSED, Answer, expect
+from world.answer import DONE, Answer, expect
 from world.cluster import PLAN, Cluster
 from world.network import inside, use_own_name_server
 from world.plans import changed
@@ -160,7 +160,7 @@ class World:
     def denials(self) -> list[dict[str, str]]:
         """What would refuse a planned move now."""
         answer = self.dry_run()
-        return [] if answer.code == DONE else answer.must_be(REFUSED).view["view"].get("denials") or [{"reason": answer.text}]
+        return [] if answer.code == DONE else answer.view.get("view", {}).get("denials") or [{"reason": answer.text}]
 
     def application(self):
         """The application as `holdfast status` shows it now."""
@@ -243,7 +243,10 @@ class World:
 
     def wait_until_movable(self) -> None:
         """Until the other region is ready to take over."""
-        self.wait_for("a planned move to be possible", lambda: self.dry_run().code == DONE)
+        try:
+            self.wait_for("a planned move to be possible", lambda: not self.denials())
+        except Failure as failure:
+            raise Failure(f"{self.denials()}: {failure}") from failure
 
     def wait_until_fenced(self, region):
         self.wait_for("the fence to close by itself", lambda: not self.fence_is_open(region))

@@ -109,8 +109,11 @@ struct ServerFiles: Sendable {
     func stop() async throws(PortError) {
         guard try await isRunning() else { return }
         tell("stopping the server")
-        async let _ = endOnceSaved()
-        try await order(definition.stop.words, "stop", within: Self.patience)
+        async let ending: Void = endOnceSaved()
+        do throws(PortError) { try await order(definition.stop.words, "stop", within: Self.patience) } catch {
+            // The command may give up while the server only waits for its archive.
+            guard try await control().isClean, (try? await ending) != nil else { throw error }
+        }
         guard try await !isRunning() else {
             throw PortError(.rejected, "stop: the server still runs after this command")
         }
@@ -119,13 +122,15 @@ struct ServerFiles: Sendable {
     /// A server that has saved everything still waits until its log is archived. Where the archive hangs, that never happens.
     private func endOnceSaved() async throws {
         var (before, waiting, isSaved) = (Int.max, try unarchivedSegments, false)
-        repeat {
+        while !isSaved || waiting != before {
+            if ServerProcesses(data: data).isEmpty { return }
             try await Task.sleep(for: Self.longestArchiving)
             (before, waiting) = (waiting, try unarchivedSegments)
             isSaved = try await control().isClean
-        } while !isSaved || waiting == 0 || waiting != before
+        }
+        guard !ServerProcesses(data: data).isEmpty else { return }
         tell(
-            "the server has saved everything, and its archive hangs: ending it, with \(waiting) segments of its log not archived"
+            "the server has saved everything, and does not end: ending it; its archive lacks \(waiting) segments of its log"
         )
         try await ServerProcesses(data: data).end()
     }

@@ -155,6 +155,7 @@ extension ControllerTurn {
 
     private mutating func apply(_ plan: Plan, _ version: PlanVersion, _ offer: PlanOffer, by name: OperatorName) {
         let before = machine.cluster.applications[plan.application]
+        let oldChannels = channels(for: nil).map(\.id)
         record(.plan(.applied(version: version, plan: plan, source: offer.source, by: name, reason: offer.reason)))
         if before == nil, let home = plan.home {
             let isKnown = machine.agents.values.contains { ($0.lease(of: plan.application)?.highestEpoch ?? 0) > 0 }
@@ -163,6 +164,7 @@ extension ControllerTurn {
         }
         takeUp(plan)
         machine.notifications.tryNow(at: now.instant)
+        pageChannels(besides: oldChannels)
         guard let before else { return }
         tellOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
         forgetDrills(of: before.plan, replacedBy: plan)

@@ -86,11 +86,13 @@ extension ControllerTurn {
     }
 
     private mutating func tell(_ found: [HostTrouble], about subject: IncidentSubject) {
-        let known = machine.hostWatch.told[subject]
+        let known = machine.hostWatch.told[subject] ?? [:]
+        let isNewLeader = machine.leadsSince.map { now.instant < $0 + Self.timeToHearAll } ?? false
         let news = found.filter { trouble in
-            // A new leader knows it from the incident.
-            known.map { $0[trouble.name] == nil }
-                ?? ![" ", ":"].contains { machine.cluster.hasTold(trouble.name + $0, about: subject) }
+            guard known[trouble.name] == nil else { return false }
+            // A new leader knows it from the incident, also where the agent comes back a moment later.
+            guard isNewLeader, machine.hostWatch.ended[trouble.name] == nil else { return true }
+            return ![" ", ":"].contains { machine.cluster.hasTold(trouble.name + $0, about: subject) }
         }
         machine.hostWatch.note(Set(found.map(\.name)), about: subject, at: now.instant)
         if let first = news.first {

@@ -38,6 +38,14 @@ extension ControllerTurn {
         for incident in machine.cluster.endsToTell { notifyOfEnd(of: incident, incident.overSince) }
     }
 
+    /// A channel that a plan has just brought hears of what is open: before the first plan, no one could be told at all.
+    mutating func pageChannels(besides old: [ChannelID]) {
+        for incident in machine.cluster.openIncidents where incident.acknowledgedBy == nil {
+            let new = channelsOfAll(in: incident).filter { !old.contains($0.id) && !incident.told.contains($0.id) }
+            notify(.page, incident.subject, incident.id, incident.headline, [incident.cause].compactMap { $0 }, to: new)
+        }
+    }
+
     mutating func finish(_ pending: PendingNotification, failure: DeliveryFailure?) {
         guard machine.isLeader else { return }
         guard let failure else { return noteDelivered(pending) }

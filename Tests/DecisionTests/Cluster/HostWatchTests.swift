@@ -61,6 +61,30 @@ import Testing
         #expect(Self.titles(cluster, .note, "certificates end").count == 1, "once")
     }
 
+    @Test func newChannelHearsOfWhatIsOpenAndTheOthersNotAgain() throws {
+        let cluster = Cluster.healthy()
+        cluster.introduce("b1") { $0.shortages = [Shortage("the disk of /srv", "nothing is left")] }
+        cluster.run(for: .seconds(5))
+        var plan = Plan.example()
+        plan.communications.channels.append(Channel(id: "pager", uses: "webhook"))
+        cluster.apply(plan)
+        cluster.run(for: .seconds(5))
+        #expect(Self.titles(cluster, .page, "the disk of /srv").count == 2 && cluster.toldChannels == ["ops", "pager"])
+        #expect(cluster.pages.last?.details.first?.hasSuffix("nothing is left") == true)
+    }
+
+    @Test func newLeaderDoesNotPageAgainAboutAnAgentThatComesBackLate() {
+        let cluster = Cluster.healthy()
+        cluster.introduce("c1") { $0.shortages = [Shortage("the disk of /srv", "nothing is left")] }
+        cluster.run(for: .seconds(5))
+        cluster.kill(agent: "c1")
+        cluster.restartController()
+        cluster.run(for: .seconds(10))
+        cluster.revive(agent: "c1")
+        cluster.run(for: .seconds(10))
+        #expect(Self.titles(cluster, .page, "the disk of /srv").count == 1)
+    }
+
     @Test func whatRunsOutIsPagedOnceUntilThereIsEnoughAgain() throws {
         let cluster = Cluster.healthy()
         let agent = try #require(cluster.agents["b1"])
