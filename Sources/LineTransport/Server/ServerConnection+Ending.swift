@@ -97,7 +97,8 @@ extension ServerConnection {
 
     /// As people know it: a server that listens on IPv6 too sees `192.0.2.10` as `::ffff:192.0.2.10`.
     private var peerHost: String? {
-        context?.remoteAddress?.ipAddress.map { $0.contains(".") ? String($0.trimmingPrefix("::ffff:")) : $0 }
+        guard let host = context?.remoteAddress?.ipAddress else { return nil }
+        return host.utf8.contains(UInt8(ascii: ".")) ? String(host.trimmingPrefix("::ffff:")) : host
     }
 
     private func noteStranger(_ reason: String) {
