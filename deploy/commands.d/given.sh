@@ -111,6 +111,8 @@ stuck() {
     local step='{id: redeploy, uses: http.verify, with: {url: "http://192.0.2.10/none"}, needs: verify-public}'
     sed "s|^      - id: tell$|      - $step\n&|" plan.yaml >stuck.yaml
     holdfast plan apply stuck.yaml --reason "for the next command"
+    # Under a new plan, the other regions have to see the target up first.
+    at us-east-1
     holdfast switchover printapp --no-follow --reason "for the next command"
     wait_for ask '.[-1].state == "waitingForPerson"' executions
 }
