@@ -100,7 +100,9 @@ import Testing
 
     @Test func pageAboutAFailedHookNamesItsHost() throws {
         let cluster = Cluster.healthy()
-        for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.hookEnding = .failed(exitCode: 2, summary: "no file") }
+        for id in ["b1", "b2"] as [AgentID] {
+            cluster.agents[id]?.hookEnding = .failed(exitCode: 2, summary: "no file")
+        }
         cluster.kill("a")
         cluster.run(for: .seconds(60))
         let page = try #require(cluster.pages.first { $0.title.contains("needs a person") })
