@@ -100,9 +100,12 @@ answers() { printf '%s\n' asked shop a=10.1.0.5,10.1.0.6 b=10.2.0.5,10.2.0.6 c=1
 
 # A person is asked something, which is an incident until it is answered.
 asked() {
+    is_open() { ask '.[-1].id // empty' incidents; }
+    # The incident of an earlier question may have been resolved by hand.
+    if question && ! is_open; then holdfast reject "$(question)" --reason "for the next command"; fi
     question || wait_for holdfast drill run printapp question --no-follow --reason "for the next command"
     wait_for question
-    wait_for incident
+    wait_for is_open
 } >/dev/null
 
 # A move waits for people because its step `redeploy` has failed.
