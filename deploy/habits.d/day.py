@@ -59,7 +59,7 @@ class Day:
             self.move("failback")
             self.end(before)
         finally:
-            # Whatever else has happened, this is the worst.
+            # This is worse than any other failure.
             rules.one_writer(self.terms)
 
     def moment(self, name: str) -> None:
@@ -148,7 +148,7 @@ class Day:
         company.east.join()
         if company.power_fails != "never":
             side_by_side(Host.boot, company.east.hosts)
-        self.daylight.mend_the_rest()
+        self.daylight.fix_the_rest()
         with by_rule(5):
             told = self.type_on(old)
             # The rows that only the old primary had.

@@ -17,7 +17,7 @@ class Daylight:
     def __init__(self, company: Company, habits: list[Habit]) -> None:
         self.company = company
         self.words = [habit.told for habit in habits if habit.told]
-        self.unmended = [habit for habit in habits if habit.told]
+        self.unfixed = [habit for habit in habits if habit.told]
         #: In seconds.
         self.bound = 0
 
@@ -27,9 +27,9 @@ class Daylight:
         with by_rule(3):
             company.wait("all agents", self.all_are_there)
             while (answer := company.apply_plan()).code != DONE:
-                self.mend_what_is_in(answer)
+                self.fix_what_is_in(answer)
             while (answer := company.holdfast("dns adopt shop public --reason 'first plan'")).code != DONE:
-                self.mend_what_is_in(answer)
+                self.fix_what_is_in(answer)
 
     def all_are_there(self) -> bool:
         """An agent that does not start is looked at with `--check`."""
@@ -38,31 +38,31 @@ class Daylight:
             return True
         for host in self.company.agents:
             if host.type("systemctl is-active holdfast-agent", is_noted=False).code != DONE:
-                self.mend_what_is_in(self.company.hear(host.type("holdfast-agent --check")))
+                self.fix_what_is_in(self.company.hear(host.type("holdfast-agent --check")))
                 host.do("systemctl start holdfast-agent")
         return False
 
-    def mend_what_is_in(self, refusal: Answer) -> None:
+    def fix_what_is_in(self, refusal: Answer) -> None:
         named = self.named_in(refusal.text + refusal.error)
         hold(3, named, f"`{refusal.command}` refuses, and not for what people have done: {refusal.text}{refusal.error}")
-        self.mend(named, refusal.text)
+        self.fix(named, refusal.text)
 
     def named_in(self, text: str) -> list[Habit]:
-        return [habit for habit in self.unmended if habit.told and habit.told in text]
+        return [habit for habit in self.unfixed if habit.told and habit.told in text]
 
-    def mend(self, habits: list[Habit], advice: str = "") -> None:
+    def fix(self, habits: list[Habit], advice: str = "") -> None:
         for habit in habits:
-            self.unmended.remove(habit)
-            if "mend" in habit.moments:
-                habit.act("mend", self.company)
+            self.unfixed.remove(habit)
+            if "fix" in habit.moments:
+                habit.act("fix", self.company)
             elif advice:
                 commands = rules.commands(advice)
                 hold(5, commands, f"no command is named for {habit.name}: {advice}")
                 with by_rule(5):
                     self.company.desk.do(commands[0])
 
-    def mend_the_rest(self) -> None:
-        self.mend(self.unmended.copy())
+    def fix_the_rest(self) -> None:
+        self.fix(self.unfixed.copy())
 
     # Until all is said, and a failover would succeed
 
@@ -96,7 +96,7 @@ class Daylight:
             if named := self.named_in(text):
                 self.company.holdfast("ready")
                 self.expect_refusal(named)
-                self.mend(named, text)
+                self.fix(named, text)
                 return False
         return bool(view["isReady"]) and not obstacles and not self.untold
 

@@ -11,8 +11,8 @@ It has no assertions. It has a function, which gets the `Company`, for each mome
     afternoon  the shop has moved and is back
     night      the active region is lost, and the other one serves
 
-Where people must be told of it in daylight, `TOLD` is the word that has to appear, and `mend` what they do then: at once
-if Holdfast says that it would stop a move, and otherwise when the lost region is back. Without `mend` they type the command that
+Where people must be told of it in daylight, `TOLD` is the word that has to appear, and `fix` what they do then: at once
+if Holdfast says that it would stop a move, and otherwise when the lost region is back. Without `fix` they type the command that
 `holdfast ready` names, if it says no.
 
 Two habits that have a word of `ABOUT` in common are never drawn together: no server has two versions.
@@ -27,7 +27,7 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path(__file__).parent / "habits"
-MOMENTS = ("outline", "hosts", "servers", "database", "files", "morning", "afternoon", "night", "mend")
+MOMENTS = ("outline", "hosts", "servers", "database", "files", "morning", "afternoon", "night", "fix")
 FEWEST, MOST = 2, 4
 
 

@@ -20,7 +20,7 @@ OWN = ["/var/lib", "/var/log", "/srv"]
 BOOT = """
 set -e
 hostname {label}
-mount -t overlay -o lowerdir=/etc,upperdir={directory}/etc,workdir={directory}/work overlay /etc
+mount -t overlay -o lowerdir=/etc,upperdir={directory}/etc,workdir={directory}/overlay overlay /etc
 mount -t tmpfs -o size=4m,mode=755 tmpfs /run
 mount -t tmpfs tmpfs /dev/shm
 install -d -o postgres -g postgres -m 2775 /run/postgresql
@@ -31,7 +31,7 @@ while :; do sleep 3600 & wait; done
 
 
 class Diary:
-    """What was typed and answered, but for questions that wait, and what else happened: for whoever looks into a failure."""
+    """What was typed and answered, but for questions that wait, and what else happened: for the person who looks into a failure."""
 
     def __init__(self, file: Path) -> None:
         self.file, self.began = file.open("w", buffering=1), time.monotonic()
@@ -130,7 +130,7 @@ class Host:
 
     def install(self, resolver: str) -> None:
         """A fresh Debian with the packages."""
-        for folder in (self.directory / "etc", self.directory / "work", *self.disks.values()):
+        for folder in (self.directory / "etc", self.directory / "overlay", *self.disks.values()):
             folder.mkdir(parents=True)
         self.power_on()
         # It may be a link into /run.
@@ -217,7 +217,7 @@ class Host:
 
     def fill(self, place: str, leaving: float = 0) -> None:
         """Somebody's log takes all but that share of a disk."""
-        with self.file(f"{place}/somebodys.log").open("ab") as log:
+        with self.file(f"{place}/other.log").open("ab") as log:
             room = shutil.disk_usage(self.file(place))
             os.posix_fallocate(log.fileno(), log.tell(), int(room.free - room.total * leaving))
 

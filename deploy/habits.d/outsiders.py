@@ -1,4 +1,4 @@
-"""Those who see the company from outside: a customer who orders by its name, and the pager of whoever is on call."""
+"""Those who see the company from outside: a customer who orders by its name, and the pager of the person on call."""
 
 import http.client
 import json

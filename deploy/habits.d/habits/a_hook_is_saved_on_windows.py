@@ -9,6 +9,6 @@ def files(company: Company) -> None:
     company.add_hook("deploy", "#!/bin/sh\r\necho deployed\r\n")
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     for host in company.servers.hosts:
         host.do("sed -i 's/\\r$//' /srv/deploy")

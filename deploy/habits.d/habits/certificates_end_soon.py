@@ -10,6 +10,6 @@ def files(company: Company) -> None:
     company.renew_certificate(company.servers.away, days=10)
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.renew_certificate(company.servers.away)
     company.servers.away.do("systemctl reload holdfast-agent")

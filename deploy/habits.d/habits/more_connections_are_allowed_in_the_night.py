@@ -1,4 +1,4 @@
-"""When all customers come back at once, somebody raises max_connections on the new primary."""
+"""When all customers come back at once, someone raises max_connections on the new primary."""
 
 from company import Company
 

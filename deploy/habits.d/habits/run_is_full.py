@@ -14,5 +14,5 @@ def morning(company: Company) -> None:
     company.servers.home.do("systemctl restart holdfast-agent")
 
 
-def mend(company: Company) -> None:
-    company.servers.home.do("rm -f /run/somebodys.log")
+def fix(company: Company) -> None:
+    company.servers.home.do("rm -f /run/other.log")

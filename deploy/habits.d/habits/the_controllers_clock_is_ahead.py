@@ -10,6 +10,6 @@ def files(company: Company) -> None:
     company.controller.set_clock("holdfast-controller", 180)
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.controller.set_clock("holdfast-controller", 0)
     company.controller.do("systemctl restart holdfast-controller")

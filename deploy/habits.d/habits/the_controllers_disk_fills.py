@@ -10,5 +10,5 @@ def hosts(company: Company) -> None:
     company.controller.fill("/var/lib/holdfast", leaving=0.09)
 
 
-def mend(company: Company) -> None:
-    company.controller.do("rm /var/lib/holdfast/somebodys.log")
+def fix(company: Company) -> None:
+    company.controller.do("rm /var/lib/holdfast/other.log")

@@ -14,5 +14,5 @@ def files(company: Company) -> None:
     company.servers.home.fill("/var/lib/postgresql", leaving=0.09)
 
 
-def mend(company: Company) -> None:
-    company.servers.home.do("rm /var/lib/postgresql/somebodys.log")
+def fix(company: Company) -> None:
+    company.servers.home.do("rm /var/lib/postgresql/other.log")

@@ -10,5 +10,5 @@ def files(company: Company) -> None:
     company.controller.do("chown root /etc/holdfast/dns.key")
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.controller.do("chown holdfast /etc/holdfast/dns.key")

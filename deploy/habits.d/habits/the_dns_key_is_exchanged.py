@@ -11,5 +11,5 @@ def morning(company: Company) -> None:
     company.names.host.do("systemctl reload named")
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.copy_dns_key()

@@ -1,4 +1,4 @@
-"""Most servers have a packet filter of their own that drops whatever it does not know."""
+"""Most servers have a packet filter of their own that drops all that it does not know."""
 
 from company import Company
 

@@ -12,7 +12,7 @@ def outline(company: Company) -> None:
     company.shop["asks_database"] = True
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     for host in company.servers.hosts:
         host.write("/etc/shop.json", json.dumps(json.loads(host.read("/etc/shop.json")) | {"asks_database": False}))
         with company.stopping_the_shop():

@@ -1,4 +1,4 @@
-"""Whoever tunes PostgreSQL puts pg_wal on a disk of its own (patroni/patroni#1817)."""
+"""People who tune PostgreSQL put pg_wal on a disk of its own (patroni/patroni#1817)."""
 
 from company import Company
 

@@ -13,5 +13,5 @@ def files(company: Company) -> None:
     company.plan["scenarios"]["region-failure"]["runbook"][2]["with"] = {"url": "{{target.endpoints.web}}/health"}
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.names.update(f"delete {NAME} A")

@@ -11,5 +11,5 @@ def hosts(company: Company) -> None:
     company.names.add("shop", "2001:db8:1::5")
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.names.update(f"delete {NAME} AAAA")

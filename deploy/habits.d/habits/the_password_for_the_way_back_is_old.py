@@ -10,6 +10,6 @@ def files(company: Company) -> None:
     company.logins[company.servers.home]["main-source.dsn"] += " password=old"
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.logins[company.servers.home] = company.servers.logins(company.servers.home)
     company.reload_agents()

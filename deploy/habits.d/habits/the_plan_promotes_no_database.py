@@ -13,6 +13,6 @@ def files(company: Company) -> None:
     company.notation = lambda plan: as_yaml(plan | {"scenarios": first})
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.notation = as_yaml
     company.apply_plan()

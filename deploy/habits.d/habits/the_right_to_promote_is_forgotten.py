@@ -9,5 +9,5 @@ def database(company: Company) -> None:
     company.servers.sql(company.servers.home, "REVOKE EXECUTE ON FUNCTION pg_promote(boolean, integer) FROM holdfast")
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.servers.sql(company.active, "GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO holdfast")

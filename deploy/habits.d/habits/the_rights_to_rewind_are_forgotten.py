@@ -11,5 +11,5 @@ def database(company: Company) -> None:
     company.servers.sql(company.servers.home, f"REVOKE EXECUTE ON FUNCTION {FOR_REWINDING} FROM rejoin")
 
 
-def mend(company: Company) -> None:
+def fix(company: Company) -> None:
     company.servers.sql(company.active, f"GRANT EXECUTE ON FUNCTION {FOR_REWINDING} TO rejoin")
