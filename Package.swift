@@ -43,21 +43,16 @@ let package = Package(
     targets: [
         // Pure: values in, values out. No clock, no socket, no Foundation.
         .target(name: "Domain", swiftSettings: optimized),
-        .target(name: "Runbook", dependencies: ["Domain"]),
-        .target(name: "Decision", dependencies: ["Domain", "Runbook"], swiftSettings: optimized),
+        // What operators ask and get, on every way in.
+        .target(name: "OperatorAPI", dependencies: ["Domain"]),
+        .target(name: "Runbook", dependencies: ["Domain", "OperatorAPI"]),
+        .target(name: "Decision", dependencies: ["Domain", "Runbook", "OperatorAPI"], swiftSettings: optimized),
 
         // Ports: the outside as small protocols.
-        .target(name: "Ports", dependencies: ["Domain"]),
+        .target(name: "Ports", dependencies: ["CVersion", "Domain"]),
 
         // Which Holdfast a program is. The C target has room for the commit, which `deploy/package` fills in.
         .target(name: "CVersion"),
-        .target(name: "Version", dependencies: ["CVersion"]),
-
-        // The host's clock, for the shells' compositions.
-        .target(name: "SystemClock", dependencies: ["Domain", "Ports"]),
-
-        // The service manager of the host.
-        .target(name: "Systemd", dependencies: ["Domain", "Ports", "SystemClock"], swiftSettings: small),
 
         // YAML with the place of every part, and why a text is none. libyaml itself, because its Swift packages bring all of Foundation into
         // the agent's program.
@@ -73,15 +68,15 @@ let package = Package(
 
         // Programs: the only place where adapters meet shells.
         .target(
-            name: "Process",
-            dependencies: ["Domain", "Ports", "SystemClock", "TLS", arguments, logging, signals],
+            name: "Program",
+            dependencies: ["Domain", "Ports", "Host", "TLS", arguments, logging, signals],
             swiftSettings: small
         ),
         .executableTarget(
             name: "holdfast-agent",
             dependencies: [
-                "Domain", "Ports", "Agent", "AgentAdapters", "ConfigurationFile", "Process", "LineTransport",
-                "PostgreSQL", "TLS", "SystemClock", "Systemd", "Version", "CLinux", arguments, logging,
+                "Domain", "Ports", "Agent", "AgentAdapters", "ConfigurationFile", "Program", "LineTransport",
+                "PostgreSQL", "TLS", "Host", "CLinux", arguments, logging,
             ],
             swiftSettings: small,
             linkerSettings: smallProgram + [
@@ -92,19 +87,16 @@ let package = Package(
         .executableTarget(
             name: "holdfast-controller",
             dependencies: [
-                "Domain", "Decision", "Ports", "Controller", "ConfigurationFile", "Process", "PlanFile",
-                "LineTransport",
-                "TLS", "StoreSQLite", "StoreEtcd", "EtcdConfiguration", "Providers", "WebProbe", "SystemClock",
-                "Systemd", "Version",
-                arguments, logging,
+                "Domain", "Decision", "Ports", "Controller", "ConfigurationFile", "Program", "PlanFile",
+                "LineTransport", "TLS", "StoreSQLite", "StoreEtcd", "Providers", "HTTP", "Host", arguments, logging,
             ],
             linkerSettings: smallProgram
         ),
         .executableTarget(
             name: "holdfast",
             dependencies: [
-                "Domain", "Ports", "Commands", "LineTransport", "TLS", "SystemClock", "StoreSQLite", "StoreEtcd",
-                "JournalFormat", "ConfigurationFile", "EtcdConfiguration", signals,
+                "Domain", "Ports", "Commands", "LineTransport", "TLS", "Host", "StoreSQLite", "StoreEtcd",
+                "JournalFormat", "ConfigurationFile", signals,
             ],
             linkerSettings: smallProgram
         ),
@@ -113,23 +105,24 @@ let package = Package(
         .target(name: "InMemoryPorts", dependencies: ["Domain", "Ports"]),
 
         // Shells: one actor each. They know ports, never adapters.
-        .target(name: "Controller", dependencies: ["Domain", "Runbook", "Decision", "Ports", logging]),
+        .target(name: "Controller", dependencies: ["Domain", "Runbook", "Decision", "Ports", "OperatorAPI", logging]),
         .target(name: "Agent", dependencies: ["Domain", "Decision", "Ports", logging], swiftSettings: small),
 
         // Proof: the shells on virtual time, in a world that breaks.
         .target(
             name: "Simulation",
             dependencies: [
-                "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", "Agent", deque, heap, logging,
+                "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", "Agent", "OperatorAPI", deque,
+                heap, logging,
             ]
         ),
-        .executableTarget(name: "holdfast-simulate", dependencies: ["Domain", "Simulation", "Version", arguments]),
+        .executableTarget(name: "holdfast-simulate", dependencies: ["Domain", "Simulation", "Ports", arguments]),
 
         // The operator's command line.
         .target(
             name: "Commands",
             dependencies: [
-                "Domain", "Runbook", "PlanFile", "Ports", "Cryptography", "YAML", "Version", arguments,
+                "Domain", "Runbook", "PlanFile", "Ports", "Cryptography", "YAML", "OperatorAPI", arguments,
             ]
         ),
 
@@ -150,40 +143,33 @@ let package = Package(
         // Asks web servers of every kind.
         .target(
             name: "HTTP",
-            dependencies: ["Domain", "Ports", "Cryptography", "DNS", "TLS", nio, nioPosix, nioHTTP1],
-            swiftSettings: small
-        ),
-        .target(
-            name: "WebProbe",
-            dependencies: ["Domain", "Ports", "SystemClock", "Cryptography", "DNS", "HTTP"],
+            dependencies: ["Domain", "Ports", "Host", "Cryptography", "DNS", "TLS", nio, nioPosix, nioHTTP1],
             swiftSettings: small
         ),
         // Asks services of AWS.
         .target(
             name: "AWS",
-            dependencies: ["Domain", "Ports", "SystemClock", "Spawning", "Cryptography", "HTTP"],
+            dependencies: ["Domain", "Ports", "Host", "Cryptography", "HTTP"],
             swiftSettings: small
         ),
         .target(name: "JournalFormat", dependencies: ["Domain", "Ports", "Cryptography"]),
         .target(name: "StoreSQLite", dependencies: ["Domain", "Ports", "JournalFormat", grdb]),
         .target(
             name: "StoreEtcd",
-            dependencies: ["Domain", "Ports", "Cryptography", "JournalFormat", "TLS", "HTTP", nio, logging]
-        ),
-        .target(
-            name: "EtcdConfiguration",
-            dependencies: ["Ports", "Cryptography", "TLS", "ConfigurationFile", "StoreEtcd"]
+            dependencies: [
+                "Domain", "Ports", "Cryptography", "ConfigurationFile", "JournalFormat", "TLS", "HTTP", nio, logging,
+            ]
         ),
         .systemLibrary(name: "CLibPQ", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
         .target(name: "PostgreSQL", dependencies: ["CLibPQ", "DNS", "Domain"], swiftSettings: small),
         .systemLibrary(name: "CLinux"),
-        // Starts other programs.
-        .target(name: "Spawning", dependencies: ["CLinux"], swiftSettings: small),
+        // The machine that a program runs on: its clock, service manager, files and processes.
+        .target(name: "Host", dependencies: ["CLinux", "Domain", "Ports"], swiftSettings: small),
         .target(
             name: "AgentAdapters",
             dependencies: [
-                "Domain", "Ports", "ConfigurationFile", "SystemClock", "Cryptography", "AWS", "DNS", "HTTP", "WebProbe",
-                "PostgreSQL", "CLinux", "Spawning", nio, nioPosix, logging,
+                "Domain", "Ports", "ConfigurationFile", "Host", "Cryptography", "AWS", "DNS", "HTTP", "PostgreSQL",
+                "CLinux", nio, nioPosix, logging,
             ],
             swiftSettings: small
         ),
@@ -201,10 +187,10 @@ let package = Package(
         ),
 
         .testTarget(name: "DomainTests", dependencies: ["Domain"]),
-        .testTarget(name: "SystemClockTests", dependencies: ["Domain", "SystemClock"]),
+        .testTarget(name: "HostTests", dependencies: ["Domain", "Host"]),
         .testTarget(
             name: "RunbookTests",
-            dependencies: ["TestSupport", "Domain", "Runbook"],
+            dependencies: ["TestSupport", "Domain", "Runbook", "OperatorAPI"],
             exclude: ["Execution/Scenarios", "Execution/stages.txt"]
         ),
         .testTarget(
@@ -214,13 +200,14 @@ let package = Package(
         ),
         .testTarget(
             name: "DecisionTests",
-            dependencies: ["TestSupport", "Domain", "Runbook", "Decision"],
+            dependencies: ["TestSupport", "Domain", "Runbook", "Decision", "OperatorAPI"],
             exclude: ["Cluster/six-hours.txt"]
         ),
         .testTarget(
             name: "ControllerTests",
             dependencies: [
-                "TestSupport", "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", logging,
+                "TestSupport", "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", "OperatorAPI",
+                logging,
             ]
         ),
         .testTarget(
@@ -250,25 +237,25 @@ let package = Package(
         ),
         .testTarget(
             name: "HTTPTests",
-            dependencies: ["Domain", "Ports", "AgentAdapters", "HTTP", "WebProbe", "TestSupport", nio, nioPosix]
+            dependencies: ["Domain", "Ports", "AgentAdapters", "HTTP", "TestSupport", nio, nioPosix]
         ),
         .testTarget(
             name: "StoreTests",
             dependencies: [
                 "TestSupport", "Domain", "Ports", "Cryptography", "TLS", "HTTP", "JournalFormat", "StoreSQLite",
-                "StoreEtcd", "InMemoryPorts", "SystemClock", grdb, logging,
+                "StoreEtcd", "InMemoryPorts", "Host", grdb, logging,
             ],
             exclude: ["Released"]
         ),
         .testTarget(
             name: "AWSTests",
-            dependencies: ["Domain", "Ports", "SystemClock", "Cryptography", "HTTP", "AWS", "TestSupport"]
+            dependencies: ["Domain", "Host", "Cryptography", "HTTP", "AWS", "TestSupport"]
         ),
         // Apart from other tests of agents: starting servers holds up the threads that those are timed on.
         .testTarget(
             name: "PostgreSQLTests",
             dependencies: [
-                "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "SystemClock", "PostgreSQL",
+                "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "Host", "PostgreSQL",
                 "AgentAdapters",
                 logging,
             ]
@@ -276,15 +263,15 @@ let package = Package(
         .testTarget(
             name: "AgentAdaptersTests",
             dependencies: [
-                "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "SystemClock", "Systemd",
-                "AgentAdapters", nio, nioPosix, logging,
+                "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", nio,
+                nioPosix, logging,
             ],
             exclude: ["Memory/Released"]
         ),
         // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
         .testTarget(
             name: "AgentProgramTests",
-            dependencies: ["TestSupport", "Domain", "Ports", "SystemClock", "AgentAdapters"],
+            dependencies: ["TestSupport", "Domain", "Ports", "Host", "AgentAdapters"],
             exclude: ["supervisor.py", "writer.py"]
         ),
         .testTarget(
@@ -298,8 +285,7 @@ let package = Package(
         .testTarget(
             name: "CommandsTests",
             dependencies: [
-                "TestSupport",
-                "Domain", "Ports", "PlanFile", "Commands", "Cryptography", "SystemClock",
+                "TestSupport", "Domain", "Ports", "PlanFile", "Commands", "Cryptography", "Host", "OperatorAPI",
             ],
             exclude: ["Golden"]
         ),

@@ -1,7 +1,7 @@
 import Cryptography
 import Domain
 import HTTP
-import SystemClock
+import Host
 
 /// Sends requests to one service of AWS, or to one with the same API. It caches no answers.
 package struct AWSClient: Sendable {

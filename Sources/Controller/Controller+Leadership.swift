@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Ports
 
 // The board, what other leaders have written, and leadership: how it is won, kept and given up.

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Ports
 
 // The registration (safety contract, 3.1 rule 6), and the time before it. Without the store a controller knows nothing and

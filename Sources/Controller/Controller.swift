@@ -1,6 +1,7 @@
 import Decision
 import Domain
 import Logging
+import OperatorAPI
 import Ports
 import Runbook
 

@@ -1,5 +1,6 @@
 import Domain
 import Foundation
+import OperatorAPI
 
 /// Operators' requests and answers as the JSON documents that travel in `chunk` frames.
 package enum OperatorJSON {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Ports
 
 /// The state of a controller process until its start is complete.

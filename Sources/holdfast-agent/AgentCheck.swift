@@ -3,10 +3,10 @@ import ConfigurationFile
 import Domain
 import FoundationEssentials
 import Glibc
+import Host
 import LineTransport
 import Logging
 import Ports
-import SystemClock
 import TLS
 
 /// holdfast-agent --check: tries what agent.yaml names, and starts nothing.

@@ -3,8 +3,8 @@ import ArgumentParser
 import CLinux
 import ConfigurationFile
 import Logging
-import Process
-import Version
+import Ports
+import Program
 
 @main
 struct AgentProgram: AsyncParsableCommand {

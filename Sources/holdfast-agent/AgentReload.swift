@@ -2,10 +2,10 @@ import Agent
 import AgentAdapters
 import ConfigurationFile
 import Domain
+import Host
 import LineTransport
 import Logging
 import Ports
-import Systemd
 import TLS
 
 /// Takes up a changed agent.yaml while the agent works (SIGHUP): all of it, or nothing if there is a mistake in it.

@@ -5,7 +5,7 @@ import Domain
 import FoundationEssentials
 import Glibc
 import Ports
-import Process
+import Program
 
 /// holdfast-agent backup: the agent's own hooks for backups of its region, also by hand.
 struct BackupCommand: AsyncParsableCommand {

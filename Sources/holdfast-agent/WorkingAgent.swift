@@ -2,14 +2,12 @@ import Agent
 import AgentAdapters
 import ConfigurationFile
 import Domain
+import Host
 import LineTransport
 import Logging
 import Ports
-import Process
-import SystemClock
-import Systemd
+import Program
 import TLS
-import Version
 
 /// The agent at work, from its start to its end, by one file.
 struct WorkingAgent {

@@ -1,12 +1,11 @@
 import ConfigurationFile
 import Domain
-import EtcdConfiguration
 import Glibc
+import Host
 import LineTransport
 import Ports
 import StoreEtcd
 import StoreSQLite
-import SystemClock
 import TLS
 
 /// holdfast-controller --check: tries what controller.yaml names, and starts nothing. A controller that runs is not disturbed.

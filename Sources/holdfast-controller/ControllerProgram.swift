@@ -3,17 +3,15 @@ import ConfigurationFile
 import Controller
 import Decision
 import Domain
+import HTTP
+import Host
 import LineTransport
 import Logging
 import PlanFile
 import Ports
-import Process
+import Program
 import Providers
-import SystemClock
-import Systemd
 import TLS
-import Version
-import WebProbe
 
 /// holdfast-controller: watches, votes, and as leader acts.
 @main

@@ -1,11 +1,10 @@
 import ConfigurationFile
 import Domain
-import EtcdConfiguration
+import Host
 import Logging
 import Ports
 import StoreEtcd
 import StoreSQLite
-import SystemClock
 
 /// The coordination store that the configuration names, and what has to run and end with it.
 enum ControllerStore {

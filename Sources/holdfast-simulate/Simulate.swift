@@ -1,7 +1,7 @@
 import ArgumentParser
 import Domain
+import Ports
 import Simulation
-import Version
 
 /// Runs simulated clusters from seeds, and reports broken rules.
 @main struct Simulate: ParsableCommand {

@@ -1,7 +1,6 @@
 import Commands
 import ConfigurationFile
 import Domain
-import EtcdConfiguration
 import JournalFormat
 import Ports
 import StoreEtcd

@@ -1,8 +1,8 @@
 import Commands
 import Foundation
+import Host
 import Ports
 import StoreSQLite
-import SystemClock
 import UnixSignals
 
 /// The operator's command line, put together.

@@ -1,6 +1,5 @@
 import Commands
 import ConfigurationFile
-import EtcdConfiguration
 import Domain
 import Ports
 import StoreEtcd

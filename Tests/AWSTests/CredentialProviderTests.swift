@@ -1,9 +1,9 @@
 import Cryptography
 import Domain
-import SystemClock
+import HTTP
+import Host
 import TestSupport
 import Testing
-import HTTP
 
 @testable import AWS
 

@@ -1,6 +1,6 @@
 import Domain
 import Foundation
-import SystemClock
+import Host
 import TestSupport
 import Testing
 

@@ -1,9 +1,10 @@
 import Domain
 import Foundation
+import OperatorAPI
 import Ports
 import Synchronization
-import Testing
 import TestSupport
+import Testing
 
 @testable import Commands
 

@@ -1,5 +1,6 @@
 import Commands
 import Domain
+import OperatorAPI
 import Ports
 import Testing
 

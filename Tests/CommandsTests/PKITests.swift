@@ -1,9 +1,9 @@
 import Cryptography
 import Domain
 import Foundation
-import SystemClock
-import Testing
+import Host
 import TestSupport
+import Testing
 
 struct PKITests {
     /// The real openssl goes by the real clock, so these do too.

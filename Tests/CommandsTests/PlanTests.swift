@@ -1,8 +1,9 @@
 import Domain
 import Foundation
+import OperatorAPI
 import PlanFile
-import Testing
 import TestSupport
+import Testing
 
 @testable import Commands
 

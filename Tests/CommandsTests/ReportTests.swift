@@ -1,6 +1,7 @@
 import Domain
-import Testing
+import OperatorAPI
 import TestSupport
+import Testing
 
 @testable import Commands
 

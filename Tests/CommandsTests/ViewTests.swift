@@ -1,6 +1,7 @@
 import Domain
-import Testing
+import OperatorAPI
 import TestSupport
+import Testing
 
 /// What every view looks like, for people and for programs: one golden file a command, reviewed by a person.
 struct ViewTests {

@@ -1,7 +1,8 @@
 import Domain
+import OperatorAPI
 import Ports
-import Testing
 import TestSupport
+import Testing
 
 @testable import Commands
 

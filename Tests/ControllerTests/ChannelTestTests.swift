@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Ports
 import TestSupport
 import Testing

@@ -1,9 +1,9 @@
 import AgentAdapters
 import Domain
 import Foundation
+import HTTP
 import Ports
 import Testing
-import WebProbe
 
 struct NetworkWebProbeTests {
     private let probe = NetworkWebProbe()

@@ -1,8 +1,8 @@
 import Domain
 import Foundation
+import HTTP
 import Ports
 import Testing
-import WebProbe
 
 /// Needs openssl and python3.
 struct TLSProbeTests {

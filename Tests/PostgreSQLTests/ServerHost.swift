@@ -1,8 +1,8 @@
 import ConfigurationFile
 import Domain
 import Foundation
+import Host
 import Synchronization
-import SystemClock
 import TestSupport
 import Testing
 

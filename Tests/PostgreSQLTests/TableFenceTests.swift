@@ -1,8 +1,8 @@
 import Domain
 import Foundation
+import Host
 import Logging
 import Ports
-import SystemClock
 import TestSupport
 import Testing
 

@@ -1,5 +1,5 @@
 import Glibc
-import Spawning
+import Host
 
 /// A program that prints credentials (AWS CLI User Guide, "Sourcing credentials with an external process").
 struct CredentialCommand {

@@ -1,7 +1,7 @@
 import ConfigurationFile
 import Domain
-import SystemClock
 import HTTP
+import Host
 
 /// Looks at the backups that agent.yaml defines.
 struct BackupLooks: Sendable {

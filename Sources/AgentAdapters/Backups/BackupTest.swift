@@ -1,8 +1,8 @@
 import Domain
+import HTTP
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
-import HTTP
 
 /// Tests the newest backup: restores it into a temporary server, runs the plan's queries there, and removes everything
 /// again. It prints its results as hooks do.

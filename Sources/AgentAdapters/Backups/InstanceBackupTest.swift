@@ -2,9 +2,9 @@ import AWS
 import Domain
 import FoundationEssentials
 import HTTP
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 /// Tests the automated backups of Amazon RDS: restores them to the latest moment into an instance of its own, runs the plan's queries
 /// there, and deletes it. It prints its results as hooks do.

@@ -3,9 +3,9 @@ import ConfigurationFile
 import Domain
 import Glibc
 import HTTP
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 /// Automated backups of Amazon RDS, as agent.yaml defines them. How to reach the service stands beside it.
 package struct InstanceBackupDefinition: Sendable, Codable {

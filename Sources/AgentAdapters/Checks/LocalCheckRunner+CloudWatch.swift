@@ -1,6 +1,6 @@
 import AWS
 import Domain
-import SystemClock
+import Host
 
 // The checks `cloudwatch.…` and `cloudfront`. What AWS does not tell is no sign of a failure.
 extension LocalCheckRunner {

@@ -1,6 +1,6 @@
 import AWS
 import Domain
-import SystemClock
+import Host
 
 extension LocalCheckRunner {
     /// Whether a bucket still has what its manifest says.

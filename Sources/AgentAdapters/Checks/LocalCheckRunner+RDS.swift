@@ -1,6 +1,6 @@
 import AWS
 import Domain
-import SystemClock
+import Host
 
 // The checks `postgres` and `postgres.replication` of an instance of Amazon RDS that agents cannot log in to.
 extension LocalCheckRunner {

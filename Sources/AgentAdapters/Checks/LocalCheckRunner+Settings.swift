@@ -1,7 +1,7 @@
 import AWS
 import Domain
+import Host
 import Ports
-import SystemClock
 
 // Checks of what a recovery will rest on: versions and copies of objects, parameters, and the template of a stack.
 extension LocalCheckRunner {

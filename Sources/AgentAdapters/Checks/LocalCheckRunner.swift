@@ -1,12 +1,11 @@
 import Domain
 import HTTP
 import Ports
-import WebProbe
 
 /// Runs all kinds of checks that agents know.
 package struct LocalCheckRunner: CheckRunner {
     let web: WebClient
-    private let probe: any Ports.WebProbe
+    private let probe: any WebProbe
     private let dialer: Dialer
     private let hooks: [HookName: HookDefinition]
     let databases: DatabaseLooks

@@ -1,9 +1,9 @@
 import DNS
 import Domain
+import Host
 import NIOPosix
 import Ports
 import Synchronization
-import SystemClock
 
 extension LocalCheckRunner {
     /// Asks a name server for a record, and whether it has the primary's version of the zone.

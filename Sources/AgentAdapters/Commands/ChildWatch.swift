@@ -1,6 +1,6 @@
 import Domain
 import Glibc
-import SystemClock
+import Host
 
 /// Follows one process to its end on the calling thread: reads its output, enforces its limits, and ends it when told
 /// to.

@@ -1,5 +1,5 @@
 import Glibc
-import Spawning
+import Host
 
 /// A command in the form that posix_spawn(3) takes: complete arguments and environment, with setpriv(1) to change the
 /// user.

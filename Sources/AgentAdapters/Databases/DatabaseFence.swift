@@ -1,7 +1,7 @@
 import Domain
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 /// Stops all writes to a server of this host, at once and permanently, and prints its results as hooks do.
 ///

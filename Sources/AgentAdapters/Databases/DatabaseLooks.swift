@@ -1,8 +1,8 @@
 import Domain
+import Host
 import Ports
 import PostgreSQL
 import Synchronization
-import SystemClock
 
 /// Looks at this host's databases, and remembers for each where the log of its source ended.
 final class DatabaseLooks: Sendable {

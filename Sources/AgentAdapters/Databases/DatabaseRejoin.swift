@@ -1,7 +1,7 @@
 import Domain
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 /// Makes the server of this host a standby of the one that was promoted in its place, and prints its results as hooks
 /// do. What exists only here is replaced only when a person has said so, and is kept beside the data.

@@ -1,7 +1,7 @@
 import Domain
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 /// Lets the fenced server of this host take writes again, on a new timeline, and prints its results as hooks do.
 ///

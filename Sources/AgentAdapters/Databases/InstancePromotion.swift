@@ -1,9 +1,9 @@
 import AWS
 import Domain
 import HTTP
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 /// Promotes a read replica of Amazon RDS, and waits until it takes writes.
 package struct InstancePromotion {

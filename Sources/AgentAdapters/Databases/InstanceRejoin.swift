@@ -1,8 +1,8 @@
 import AWS
 import Domain
 import HTTP
+import Host
 import Ports
-import SystemClock
 
 /// Puts a new read replica in the place of an old instance of Amazon RDS that another one has replaced. The old one is kept under
 /// another name, and stopped.

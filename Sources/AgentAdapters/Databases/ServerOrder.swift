@@ -1,7 +1,7 @@
 import Domain
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 /// An order to a server of this host, with everything that is needed to carry it out.
 package struct ServerOrder: Sendable {

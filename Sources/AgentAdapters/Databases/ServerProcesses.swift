@@ -2,8 +2,8 @@ import CLinux
 import Domain
 import FoundationEssentials
 import Glibc
+import Host
 import Ports
-import SystemClock
 
 /// The processes of a server. However they were started, they all work in its data directory.
 struct ServerProcesses: Sendable {

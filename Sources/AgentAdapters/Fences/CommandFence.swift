@@ -1,7 +1,7 @@
 import Domain
+import Host
 import Logging
 import Ports
-import SystemClock
 
 /// A fence that commands open and close, with a hard stop for when they fail (safety contract, 3.1 rule 2).
 ///

@@ -1,8 +1,8 @@
 import CLinux
 import Domain
 import Glibc
+import Host
 import Ports
-import SystemClock
 
 /// What ends writes where a fence's command fails.
 enum HardStop: Hashable {

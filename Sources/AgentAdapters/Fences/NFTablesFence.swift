@@ -1,7 +1,7 @@
 import Domain
+import Host
 import Logging
 import Ports
-import SystemClock
 
 /// A fence in the kernel's packet filter. Its permission expires by itself, even when the agent is dead or hangs.
 ///

@@ -1,10 +1,10 @@
 import ConfigurationFile
 import Domain
+import Host
 import Logging
 import Ports
 import PostgreSQL
 import Synchronization
-import SystemClock
 
 /// A fence inside the database, for servers on whose host no agent runs, such as those of Amazon RDS.
 ///

@@ -1,6 +1,6 @@
 import Domain
 import Glibc
-import SystemClock
+import Host
 
 /// Kills a process and all its descendants, and makes sure that they are gone.
 enum ProcessTree {

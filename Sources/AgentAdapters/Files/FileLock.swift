@@ -1,6 +1,6 @@
 import Glibc
+import Host
 import Ports
-import SystemClock
 
 /// A lock on a file that the kernel releases when its owner dies (flock(2)).
 package final class FileLock: Sendable {

@@ -1,6 +1,6 @@
 import Domain
 import Glibc
-import SystemClock
+import Host
 
 /// What the ledger knows about one order.
 struct HookLedgerEntry: Codable {

@@ -1,9 +1,9 @@
 import Domain
 import Glibc
+import Host
 import Logging
 import Ports
 import Synchronization
-import SystemClock
 
 /// Runs the hooks of agent.yaml, each order once, with a ledger on disk (rule S4; handbook, 4.3).
 ///

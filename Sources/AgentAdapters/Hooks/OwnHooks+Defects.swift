@@ -1,9 +1,9 @@
 import AWS
 import Domain
 import HTTP
+import Host
 import Ports
 import PostgreSQL
-import SystemClock
 
 extension OwnHooks {
     /// Why hooks would fail if they were ordered now, by their names. It only looks; what cannot be found out now is left out.

@@ -1,8 +1,8 @@
 import Domain
 import Glibc
+import Host
 import Ports
 import Synchronization
-import SystemClock
 
 /// The state of a guardian that survives reboots, and the locks that show that its agent lives.
 final class HighestSeenFile: Sendable {

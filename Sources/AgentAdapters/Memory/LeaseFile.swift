@@ -1,8 +1,8 @@
 import Domain
 import Glibc
+import Host
 import Ports
 import Synchronization
-import SystemClock
 
 /// The file that leaves one application's lease to a successor.
 ///

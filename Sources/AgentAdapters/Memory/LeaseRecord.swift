@@ -1,7 +1,7 @@
 import Domain
 import FoundationEssentials
+import Host
 import Ports
-import SystemClock
 
 /// What an agent process leaves of one application to its successor on the same boot.
 struct LeaseRecord: Codable {

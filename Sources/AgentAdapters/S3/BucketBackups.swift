@@ -1,8 +1,8 @@
 import AWS
 import Domain
+import Host
 import Ports
 import Synchronization
-import SystemClock
 
 /// Backups in a bucket. It remembers the archived log, and the backups that no longer change.
 final class BucketBackups: BackupStore {

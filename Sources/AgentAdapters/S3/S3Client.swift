@@ -1,7 +1,7 @@
 import AWS
 import Domain
-import SystemClock
 import HTTP
+import Host
 
 /// Reads from a bucket. It caches no answers.
 struct S3Client: Sendable {

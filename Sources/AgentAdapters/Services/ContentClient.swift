@@ -1,8 +1,8 @@
 import AWS
 import Domain
 import HTTP
+import Host
 import Ports
-import SystemClock
 
 /// Asks a bucket for a step on its objects. As many tasks as like may do so at a time.
 struct ContentClient: Sendable {

@@ -1,7 +1,7 @@
 import AWS
 import Domain
+import Host
 import Ports
-import SystemClock
 
 /// Brings back the objects of a bucket that were deleted or overwritten since a moment. It removes no content, and each run finds what
 /// the one before has left.

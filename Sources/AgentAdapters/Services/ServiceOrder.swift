@@ -1,5 +1,5 @@
 import Domain
-import SystemClock
+import Host
 
 /// On whose behalf an action is carried out, and how.
 package struct ServiceOrder: Sendable {

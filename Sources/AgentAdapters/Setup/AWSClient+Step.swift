@@ -1,8 +1,8 @@
 import AWS
 import Domain
 import HTTP
+import Host
 import Ports
-import SystemClock
 
 extension AWSClient {
     /// Asks as often as it takes. A step has time.

@@ -1,8 +1,8 @@
 import Domain
 import HTTP
+import Host
 import Ports
 import Synchronization
-import SystemClock
 
 /// The agent's local HTTP port: `/active`, `/lease`, `/healthz` and `/metrics` for load balancers, GSLB health checks
 /// and the application itself (handbook, 4.4).

@@ -1,7 +1,7 @@
 import Domain
+import Host
 import Logging
 import Ports
-import SystemClock
 
 /// Closes the fences that a dead agent has left open (the agent binary's `--fence-expired`).
 ///

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// Follows an execution until it ends.
 struct ExecutionFollower {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 /// `holdfast incidents`.
 struct IncidentsCommand: ParsableCommand {

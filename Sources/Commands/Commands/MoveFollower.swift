@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// Follows a move from its preparation and its proposal through the commit to the end of its runbook.
 struct MoveFollower {

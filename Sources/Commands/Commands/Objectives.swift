@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 /// `holdfast objectives`.
 struct ObjectivesCommand: RunnableCommand {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 /// `holdfast plan review`.
 struct PlanReviewCommand: OrderCommand {

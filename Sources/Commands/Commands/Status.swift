@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 /// `holdfast status`: the whole cluster on one screen.
 struct StatusCommand: RunnableCommand {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Synchronization
 
 /// Runs `status --watch`: asks, draws, and looks at keys.

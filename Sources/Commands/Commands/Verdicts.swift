@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 /// `holdfast explain`: the evidence behind a verdict.
 struct ExplainCommand: RunnableCommand {

@@ -1,5 +1,6 @@
 import Domain
 import Foundation
+import OperatorAPI
 import Ports
 import Synchronization
 

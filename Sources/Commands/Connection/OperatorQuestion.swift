@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// A question to the controllers, with the type of its answer.
 struct OperatorQuestion<Answer: Sendable>: Sendable {

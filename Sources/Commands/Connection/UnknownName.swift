@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // A controller has refused a command, maybe because it names something that is not there. Then people hear which name is wrong, and
 // which one they probably meant.

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// What happened in an incident, for those who were not there and for the review. People add the cause and the actions.
 struct IncidentReport {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// A proposal for the review of an incident as an iCalendar (RFC 5545), which calendars and mail programs open.
 struct ReviewInvitation {

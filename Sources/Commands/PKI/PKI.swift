@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 /// `holdfast pki`: the cluster's own authority, without a controller.
 struct PKICommand: ParsableCommand {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 import Ports
-import Version
 
 /// The program `holdfast`: reads its arguments, runs the command, and reports a failure in one line.
 package struct CommandLineTool: Sendable {

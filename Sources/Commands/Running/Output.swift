@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 /// How a command prints what it has to say.
 struct OutputOptions: ParsableArguments {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 /// All that the cluster remembers: the fold of the journal (handbook, 2).

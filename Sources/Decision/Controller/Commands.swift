@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 // Operators' commands. Everything that changes something is written into the journal with who and why.

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // The joint change of the controller set (safety contract, 3.1 rule 7). A person begins it and the leader completes it;
 // until then a person may cancel it.

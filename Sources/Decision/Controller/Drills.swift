@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 // Drills: runbooks are tried while all is well, and every real recovery goes before them (safety contract, 3.2;

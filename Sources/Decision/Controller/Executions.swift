@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 /// When executions asked to be woken.

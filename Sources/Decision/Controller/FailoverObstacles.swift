@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 /// One thing that would stop or spoil a failover.

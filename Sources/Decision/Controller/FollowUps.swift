@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// A promised action, and what became of it.
 package struct ActionState: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 // The possible data loss of each active region, now and on the last days, compared with the objectives of the plans.

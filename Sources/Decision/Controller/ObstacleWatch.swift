@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// What would stop the next failover of each application, as the leader has found it.
 struct ObstacleWatch: Sendable {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// The latest output of hooks, for people who follow an execution.
 ///

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // When nothing can be decided (safety contract, 3.5), every controller that sees it pages, by channels that need
 // neither store nor leader. All use the same key, so that people hear of one trouble. The next leader writes it into

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 // What operators see. Views are made of the state as it is and change nothing.

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// The data loss that a failure of one application's active region would have caused on the last days.
 package struct ExposureHistory: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 extension Execution {
     /// The execution for people and programs, as of now.

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// Everything durable about one step of an execution.
 package struct StepProgress: Hashable, Sendable {

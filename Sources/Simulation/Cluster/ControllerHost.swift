@@ -2,6 +2,7 @@ import Controller
 import Decision
 import Domain
 import Logging
+import OperatorAPI
 import Ports
 
 /// A machine with a controller on it, and the supervisor that restarts the controller.

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// A fault in the world, or a person's action at a bad time.
 package enum Fault: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // People who change the controller set, as an operator with sense would.
 extension World {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // How faults begin and end.
 extension World {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // The whole control plane is lost, and put back from a backup by people who know where customers write
 // (safety contract, 3.1 rule 8).

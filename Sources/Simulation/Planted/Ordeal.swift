@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// The faults for a cluster with a planted bug: repeatedly the situation that the clause is there for, each time a little
 /// different. Chance alone would take thousands of seeds, as it would have taken the protocol's model.

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// The operators of the simulated cluster: they set it up, and clear up after the storm.
 final class People {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 extension WorldEvent: CustomStringConvertible {
     /// One line for people: who and what.

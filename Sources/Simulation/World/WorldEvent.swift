@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// An event of the simulated world, as it really happened.
 package enum WorldEvent: Sendable {

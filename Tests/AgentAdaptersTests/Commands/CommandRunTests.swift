@@ -1,9 +1,9 @@
 import Domain
 import Glibc
+import Host
 import Synchronization
-import SystemClock
-import Testing
 import TestSupport
+import Testing
 
 @testable import AgentAdapters
 

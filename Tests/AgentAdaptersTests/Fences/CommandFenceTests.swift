@@ -1,9 +1,9 @@
 import ConfigurationFile
 import Domain
 import Foundation
-import SystemClock
-import Testing
+import Host
 import TestSupport
+import Testing
 
 @testable import AgentAdapters
 

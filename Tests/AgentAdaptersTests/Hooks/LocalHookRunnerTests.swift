@@ -1,9 +1,9 @@
 import ConfigurationFile
 import Domain
 import Foundation
+import Host
 import Ports
 import Synchronization
-import SystemClock
 import TestSupport
 import Testing
 

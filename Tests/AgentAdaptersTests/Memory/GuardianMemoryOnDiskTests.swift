@@ -1,9 +1,9 @@
 import Domain
 import Foundation
+import Host
 import Ports
-import SystemClock
-import Testing
 import TestSupport
+import Testing
 
 @testable import AgentAdapters
 

@@ -1,9 +1,9 @@
 import Domain
 import Foundation
+import Host
 import NIOCore
 import NIOPosix
 import Ports
-import SystemClock
 import TestSupport
 import Testing
 

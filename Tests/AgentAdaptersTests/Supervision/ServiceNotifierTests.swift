@@ -1,8 +1,8 @@
 import Foundation
 import Glibc
-import Systemd
-import Testing
+import Host
 import TestSupport
+import Testing
 
 @testable import AgentAdapters
 

@@ -1,6 +1,6 @@
 import Domain
+import Host
 import Ports
-import SystemClock
 
 @testable import AgentAdapters
 

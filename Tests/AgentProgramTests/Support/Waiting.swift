@@ -2,7 +2,7 @@ import AgentAdapters
 import Domain
 import Foundation
 import Glibc
-import SystemClock
+import Host
 import Testing
 
 /// Runs a program that a test needs to its end.

@@ -1,10 +1,10 @@
 import Domain
 import Foundation
 import Glibc
+import Host
 import Ports
-import SystemClock
-import Testing
 import TestSupport
+import Testing
 
 @testable import AgentAdapters
 

@@ -1,6 +1,7 @@
 import Commands
 import Domain
 import Foundation
+import OperatorAPI
 import Ports
 import Synchronization
 

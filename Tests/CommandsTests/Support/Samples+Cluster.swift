@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// Agents and controllers.
 extension Samples {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 extension Samples {
     /// One that went well, one that failed and waits for peace, one that was never made, and one that has moved the application.

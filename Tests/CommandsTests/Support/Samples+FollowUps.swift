@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 extension Samples {
     static let followUps = FollowUpsView(

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// What the loss of a region would cost, and has cost.
 extension Samples {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// Views as a controller in trouble gives them.
 enum Samples {

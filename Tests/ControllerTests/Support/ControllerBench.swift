@@ -3,6 +3,7 @@ import Domain
 import Foundation
 import InMemoryPorts
 import Logging
+import OperatorAPI
 import Ports
 import Testing
 

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 
 /// What a test asks of the world, and what a person asks of the controller.
 extension Cluster {

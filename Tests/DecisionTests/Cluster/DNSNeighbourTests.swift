@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// Records that the plan forgets, at names that it moves: people are told, and a failover goes on.

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Runbook
 import Testing
 

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// What people have promised is not forgotten, and plans are reviewed.

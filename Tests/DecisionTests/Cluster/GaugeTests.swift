@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// The data-loss gate where the plan says what measures the lag of a standby (safety contract, 3.2; failure F8).

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// A verdict outlives its evidence until recovery is certain. A failover that was kept waiting must not act on such a

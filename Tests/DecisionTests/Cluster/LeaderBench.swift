@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Runbook
 
 /// A leader among three controllers, without agents: the test says what the controllers publish.

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// What would stop the next failover is known before it.

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// Whoever is woken reads what to type.

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// Safety contract, 3.5: people hear of it when nothing can be decided, and the journal has it afterwards.

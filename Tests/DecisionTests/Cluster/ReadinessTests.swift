@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// What the next failover will need of a controller is tried by day, and people hear of what is missing.

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import OperatorAPI
 import Testing
 
 /// What the gates look at in a whole cluster (safety contract, 3.2).

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 @testable import Runbook
 

@@ -1,7 +1,7 @@
 import Domain
 import Foundation
+import Host
 import Ports
-import SystemClock
 import TestSupport
 import Testing
 

@@ -1,8 +1,8 @@
 import Domain
 import Foundation
+import Host
 import Ports
 import StoreEtcd
-import SystemClock
 import TestSupport
 import Testing
 

@@ -3,11 +3,11 @@ import Domain
 import Foundation
 import Glibc
 import HTTP
+import Host
 import JournalFormat
 import Logging
 import Ports
 import StoreEtcd
-import SystemClock
 import TestSupport
 import Testing
 

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// The effect of a scenario's line on the world.
 enum Deed: Hashable, Sendable {

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// Reads what a person orders.
 struct OrderReader {

@@ -1,3 +1,5 @@
+import Domain
+
 /// The data loss that a failure of one application's active region would have caused on one day of UTC.
 package struct ExposureDay: Hashable, Codable, Sendable {
     package enum Hour: String, Hashable, Codable, Sendable {

@@ -1,3 +1,5 @@
+import Domain
+
 /// A step of an execution as people and programs see it.
 package struct StepView: Hashable, Codable, Sendable {
     /// Where a step, or its compensation, stands.

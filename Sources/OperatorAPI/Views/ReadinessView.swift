@@ -1,3 +1,5 @@
+import Domain
+
 /// Whether a failover of an application's active region would succeed now.
 package struct ReadinessView: Hashable, Codable, Sendable {
     /// One thing that would stop or spoil it.

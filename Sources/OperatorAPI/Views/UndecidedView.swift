@@ -1,3 +1,5 @@
+import Domain
+
 /// A time in which nothing can be decided (safety contract, 3.5), as one controller sees it.
 package struct UndecidedView: Hashable, Codable, Sendable {
     package var since: Timestamp

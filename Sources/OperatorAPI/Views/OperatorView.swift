@@ -1,3 +1,5 @@
+import Domain
+
 /// The views for operators. Every view is also the output of `--output json`.
 package enum OperatorView: Hashable, Codable, Sendable {
     case status(StatusView)

@@ -1,3 +1,5 @@
+import Domain
+
 /// How one application has kept its objectives.
 package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
     /// A move that has ended, or a region that was repaired in place (`source` is `target`), and the time since the trouble, or the

@@ -1,3 +1,5 @@
+import Domain
+
 /// The possible data loss of one application's active region, compared with the objectives of its plan.
 package struct ObjectivesView: Hashable, Codable, Sendable {
     /// A region that the application could move to.

@@ -1,3 +1,5 @@
+import Domain
+
 /// An operator's command to a controller. The certificate tells who the operator is.
 ///
 /// On the wire it is one JSON document, carried by `chunk` frames (handbook, 4.1).

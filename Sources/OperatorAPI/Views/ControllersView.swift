@@ -1,3 +1,5 @@
+import Domain
+
 /// The controllers: the leader, the members, and the progress of a change.
 package struct ControllersView: Hashable, Codable, Sendable {
     /// The role of a controller in the set.

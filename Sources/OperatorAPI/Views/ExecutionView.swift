@@ -1,3 +1,5 @@
+import Domain
+
 /// An execution as people and programs see it: how far every step is, and what the whole waits for.
 package struct ExecutionView: Hashable, Codable, Sendable {
     /// The state of the whole execution.

@@ -1,3 +1,5 @@
+import Domain
+
 /// The writes that only the database of a replaced region has, compared with the active region.
 package struct DivergenceView: Hashable, Codable, Sendable {
     package var region: RegionID

@@ -1,6 +1,6 @@
 import Domain
 import Glibc
-import SystemClock
+import Host
 import Testing
 
 struct SystemTimeTests {

@@ -1,3 +1,5 @@
+import Domain
+
 /// How an application came to the region in which it is active.
 package struct LastMoveView: Hashable, Codable, Sendable {
     package var execution: ExecutionID

@@ -1,3 +1,5 @@
+import Domain
+
 /// The duration of a recovery from the loss of a region: the expected and the longest. The time that people take is
 /// left out.
 package struct RecoveryView: Hashable, Codable, Sendable {

@@ -1,5 +1,5 @@
+import Host
 import Logging
-import SystemClock
 import TLS
 
 extension Logger {

@@ -1,7 +1,6 @@
 import Domain
-import HTTP
+import Host
 import Ports
-import SystemClock
 
 /// The findings of one probe, and the observation that results from them.
 struct ProbeRecord {

@@ -1,3 +1,5 @@
+import Domain
+
 /// The result of a move, or of its dry run.
 package struct MoveView: Hashable, Codable, Sendable {
     package var application: ApplicationID

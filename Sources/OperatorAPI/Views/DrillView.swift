@@ -1,3 +1,5 @@
+import Domain
+
 /// One drill of a plan: how the last one went, and when the next one is due.
 package struct DrillView: Hashable, Codable, Sendable {
     /// The last run, scheduled or by order.

@@ -9,7 +9,7 @@ import Ports
 /// Figures: `dns_ms`, `connect_ms`, `tls_ms`, `first_byte_ms`, `total_ms`, `status`, `body_bytes`,
 /// `certificate_days_left`; each only if the probe came so far. A result that says nothing about the server (an invalid
 /// URL or trust file, a resolver that does not answer) is `notRun`.
-package final class NetworkWebProbe: Ports.WebProbe {
+package final class NetworkWebProbe: WebProbe {
     private let client: WebClient
 
     package init(over client: WebClient) { self.client = client }

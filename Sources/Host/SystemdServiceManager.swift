@@ -1,7 +1,6 @@
 import Domain
 import Ports
 import Synchronization
-import SystemClock
 
 /// Reports to systemd that the loop of this process runs, that its start takes longer, and when it is ready.
 package final class SystemdServiceManager: ServiceManager {

@@ -1,3 +1,5 @@
+import Domain
+
 /// What people have promised, and how the reviews of the plans stand.
 package struct FollowUpsView: Hashable, Codable, Sendable {
     package struct Review: Hashable, Codable, Sendable {
