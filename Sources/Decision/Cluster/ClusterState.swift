@@ -85,6 +85,12 @@ package struct ClusterState: Sendable {
         incidents.values.contains { $0.subject == subject && $0.says(words) }
     }
 
+    /// The order in which one failure moves applications.
+    var applicationsByPriority: [ApplicationID] {
+        applications.map { (priority: $0.value.plan.priority, application: $0.key) }.sorted(by: <)
+            .map(\.application)
+    }
+
     /// The agents that are drained.
     var drained: Set<AgentID> { Set(agents.filter { $0.value.isDrained }.keys) }
 

@@ -55,3 +55,30 @@ extension ExposureDay {
         watched += exposure.watched
     }
 }
+
+extension Duration {
+    static var hour: Duration { .seconds(3600) }
+    static var day: Duration { .hour * 24 }
+}
+
+// The exposure that the journal records.
+extension ClusterState {
+    mutating func apply(_ event: ExposureEvent) {
+        switch event {
+        case .hourEnded(let start, let exposures):
+            // With a clock that was set back an hour would come twice.
+            guard start > exposedHour else { return }
+            exposedHour = start
+            let told = Dictionary(exposures.map { ($0.application, $0) }) { first, _ in first }
+            for application in applications.keys where applications[application]?.plan.measuresLoss ?? false {
+                let exposure = told[application] ?? .quiet(application)
+                applications[application]?.exposure.note(exposure, inHourFrom: start)
+            }
+        }
+    }
+}
+
+extension Plan {
+    /// Whether anything measures what the loss of a region would cost.
+    var measuresLoss: Bool { !gauges(of: .replicationLag).isEmpty }
+}

@@ -34,17 +34,17 @@ extension ApplicationState {
     }
 }
 
-extension ControllerMachine {
+extension ClusterState {
     /// The open incidents in which customers are without the application now.
     func losses(of state: ApplicationState) -> [Incident] {
         guard state.lossSince != nil else { return [] }
-        return cluster.openIncidents.filter { $0.subject.isLossOfService && isAbout($0, state) }
+        return openIncidents.filter { $0.subject.isLossOfService && isAbout($0, state) }
     }
 
     /// The applications that customers are without in an incident. Where one has moved, the rest of the incident is for those who repair
     /// the region.
     func unwell(in incident: Incident) -> [ApplicationState] {
-        (incident.subject.application.map { [$0] } ?? incident.members).compactMap { cluster.applications[$0] }
+        (incident.subject.application.map { [$0] } ?? incident.members).compactMap { applications[$0] }
             .filter { $0.lossSince != nil && isAbout(incident, $0) }
     }
 
@@ -57,14 +57,37 @@ extension ControllerMachine {
             return incident.members.contains(application)
                 && (region == state.assignment.region || recovers(incident, state))
         case .execution(let id, application):
-            return cluster.executions[id]?.state.header.epoch == state.assignment.epoch
+            return executions[id]?.state.header.epoch == state.assignment.epoch
         case _: return false
         }
     }
 
     /// Whether the application is being moved, or was not moved to the end, because of it.
     private func recovers(_ incident: Incident, _ state: ApplicationState) -> Bool {
-        let open = cluster.openRecovery(of: state.plan.application)?.state.header ?? unfinishedMove(of: state)
+        let open = openRecovery(of: state.plan.application)?.state.header ?? unfinishedMove(of: state)
         return open?.incident == incident.id
+    }
+
+    /// The last move of an application, if it ended before it activated the application, and nothing else is under way.
+    func unfinishedMove(of state: ApplicationState) -> ExecutionHeader? {
+        let (application, assignment) = (state.plan.application, state.assignment)
+        guard !assignment.isActivated, !state.isHeld, state.openProposal == nil,
+            openRecovery(of: application) == nil
+        else { return nil }
+        return executions.values.map(\.state).filter {
+            let header = $0.header
+            return header.application == application && header.epoch == assignment.epoch
+                && header.isMove
+        }.max { ($0.startedAt?.milliseconds ?? 0) < ($1.startedAt?.milliseconds ?? 0) }?.header
+    }
+}
+
+extension IncidentSubject {
+    /// Whether customers may be without the application.
+    var isLossOfService: Bool {
+        switch self {
+        case .region, .verdict, .execution: true
+        case _: false
+        }
     }
 }

@@ -3,37 +3,20 @@ import OperatorAPI
 
 // The joint change of the controller set (safety contract, 3.1 rule 7). A person begins it and the leader completes it;
 // until then a person may cancel it.
-extension ControllerTurn {
-    /// Drops the outgoing set when a majority of it has recorded that its old grants have ended. The board may be older than the
-    /// journal; a change that is journalled is not repeated.
-    mutating func completeSetChange() {
-        let board = machine.board
-        guard let outgoing = board.controllerSet.outgoing, machine.journalledSetVersion <= board.controllerSet.version,
-            outgoing.count(where: board.oldGrantsEnded.contains) >= ControllerSetDescription.majority(of: outgoing)
-        else { return }
-        let set = ControllerSetDescription(
-            version: board.controllerSet.version.next,
-            members: board.controllerSet.members
-        )
-        let reason = "all grants by \(outgoing.map(\.rawValue).joined(separator: ", ")) alone have ended"
-        record(.controllers(.setChanged(set, by: nil, reason: reason)))
-    }
-
-    // MARK: Orders
-
+extension Operators {
     mutating func change(
         _ change: ControllerChange,
         reason: String,
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        let set = machine.board.controllerSet
-        guard machine.journalledSetVersion <= set.version else {
+        let set = board.controllerSet
+        guard member.journalledSetVersion <= set.version else {
             return answer(request, .refused, "another change has just been ordered: see holdfast controllers")
         }
         if case .cancel = change { return giveUpChange(reason: reason, for: request, by: name) }
         let members = change.members(after: set.members)
-        if let obstacle = obstacle(to: change, members) { return answer(request, .refused, obstacle) }
+        if let refusal = refusal(of: change, members) { return answer(request, .refused, refusal) }
         let joint = ControllerSetDescription(
             version: set.version.next,
             members: members,
@@ -48,7 +31,7 @@ extension ControllerTurn {
     }
 
     private mutating func giveUpChange(reason: String, for request: RequestNumber, by name: OperatorName) {
-        let set = machine.board.controllerSet
+        let set = board.controllerSet
         guard let outgoing = set.outgoing else {
             return answer(request, .refused, "no change of the controllers is under way: there is nothing to cancel")
         }
@@ -58,26 +41,26 @@ extension ControllerTurn {
     }
 
     /// The reason why the change may not begin. It is refused if it would fence a guardian.
-    private func obstacle(to change: ControllerChange, _ members: [ControllerID]) -> String? {
-        let set = machine.board.controllerSet
+    private func refusal(of change: ControllerChange, _ members: [ControllerID]) -> String? {
+        let set = board.controllerSet
         if set.outgoing != nil {
             return "controllers are \(set.summary): wait for the end of that change, or run holdfast controllers cancel"
         }
-        if let open = machine.board.applications.filter({ $0.value.openProposal != nil }).keys.min() {
+        if let open = board.applications.filter({ $0.value.openProposal != nil }).keys.min() {
             return "a move of \(open) is proposed: change the controllers when that has ended"
         }
         if let mistake = change.mistake(in: set.members) { return mistake }
         guard Self.soundSizes.contains(members.count) else {
             return "that would make \(members.count) controllers: only 1, 3 or 5 are allowed; add or remove two at once"
         }
-        let absent = members.filter { !set.includes($0) && machine.board.publications[$0] == nil }
+        let absent = members.filter { !set.includes($0) && board.publications[$0] == nil }
         if let absent = absent.first {
             return "\(absent) is not running: start it with the same store and check that holdfast controllers shows it"
         }
-        if members.count > 1, let crowded = machine.regionWithMajority(of: members) {
+        if members.count > 1, let crowded = regionWithMajority(of: members) {
             return "a majority of the controllers would be in \(crowded), whose loss would stop them all: choose others"
         }
-        return machine.guardiansThatWouldFence(under: members).first
+        return guardiansThatWouldFence(under: members).first
     }
 
     /// An even number needs one more vote and survives no more failures.
@@ -112,10 +95,7 @@ extension ControllerChange {
     }
 }
 
-extension ControllerMachine {
-    /// The version of the newest set in the journal, its end that is still being written included.
-    fileprivate var journalledSetVersion: ControllerSetVersion { cluster.controllerSet?.version ?? 0 }
-
+extension Operators {
     /// The region that holds a majority of these controllers, by what they say of themselves (safety contract, 3.3).
     fileprivate func regionWithMajority(of members: [ControllerID]) -> RegionID? {
         let regions = members.compactMap { board.places[$0]?.region }
@@ -127,7 +107,7 @@ extension ControllerMachine {
     /// One line for each guardian that holds a lease now and would not hold one by these controllers alone.
     fileprivate func guardiansThatWouldFence(under members: [ControllerID]) -> [String] {
         let needed = ControllerSetDescription.majority(of: members)
-        return agents.values.flatMap { agent -> [String] in
+        return watch.agents.values.flatMap { agent -> [String] in
             guard agent.isConnected else { return [] }
             return (agent.report?.leases ?? []).compactMap { lease in
                 guard lease.remaining != nil, members.count(where: { lease.held[$0] != nil }) < needed else {

@@ -3,13 +3,13 @@ import OperatorAPI
 import Runbook
 
 // What operators see. Views are made of the state as it is and change nothing.
-extension ControllerMachine {
+extension Operators {
     /// The view that a command asks for; `nil` if it asks for a change, or names something unknown.
     func view(for command: OperatorCommand, at now: Moment) -> OperatorView? {
         switch command {
         case .status: .status(status(at: now))
         case .explain(let region): explanation(of: region, at: now).map { .explanation($0) }
-        case .agents: .agents(agents.values.map { agentView($0, at: now) })
+        case .agents: .agents(watch.agents.values.map { agentView($0, at: now) })
         case .showPlan(let application, let version):
             cluster.applications[application].flatMap { state in
                 guard version == nil || version == state.planVersion else { return nil }
@@ -20,7 +20,7 @@ extension ControllerMachine {
         case .executions: .executions(executions(openOnly: false, at: now))
         case .execution(let id, let from):
             cluster.executions[id].map { execution in
-                let (lines, next) = printed.lines(of: id, from: from, orKept: cluster.printed[id, default: []])
+                let (lines, next) = recovery.printed.lines(of: id, from: from, orKept: cluster.printed[id, default: []])
                 return .execution(execution.view(at: now), output: lines, nextOutput: next)
             }
         case .applyPlan, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry,
@@ -28,23 +28,24 @@ extension ControllerMachine {
             .journal, .backup, .changeControllers:
             nil
         case .controllers: .controllers(controllersView(at: now))
-        case .drills: .drills(drillViews(at: now))
-        case .followUps(let includeDone): .followUps(followUps(includeDone: includeDone))
+        case .drills: .drills(recovery.drillViews(at: now))
+        case .followUps(let includeDone): .followUps(people.followUps(includeDone: includeDone))
         case .ready:
             // Only the leader knows all that counts.
-            isLeader ? .readiness(applications.map { ControllerTurn(self, at: now).readiness(of: $0) }) : nil
-        case .objectives: .objectives(objectives(at: now.instant))
-        case .objectivesHistory(let application): objectivesHistory(of: application).map { .objectivesHistory($0) }
+            isLeader ? .readiness(applications.map(recovery.readiness)) : nil
+        case .objectives: .objectives(people.objectives(at: now.instant))
+        case .objectivesHistory(let application):
+            people.objectivesHistory(of: application).map { .objectivesHistory($0) }
         }
     }
 
     private func controllersView(at now: Moment) -> ControllersView {
         let set = board.controllerSet
-        let leader = knownLeader(at: now)
+        let leader = watch.knownLeader(at: now)
         let names = Set(set.everyone).union(board.publications.keys).sorted()
         return ControllersView(
             asked: settings.id,
-            process: registration.process,
+            process: member.registration.process,
             leader: leader,
             leaderSince: leader == nil ? nil : cluster.leaderElectedAt,
             term: board.term,
@@ -54,7 +55,7 @@ extension ControllerMachine {
                 ControllersView.Entry(
                     id: id,
                     role: set.role(of: id),
-                    isThere: id == settings.id || !isStoreSilent(at: now) && board.publications[id] != nil,
+                    isThere: id == settings.id || !watch.isStoreSilent(at: now) && board.publications[id] != nil,
                     votes: board.applications.filter { $0.value.votes[id] != nil }.keys.sorted(),
                     hasEndedOldGrants: set.outgoing.map { $0.contains(id) ? board.oldGrantsEnded.contains(id) : nil }
                         ?? nil
@@ -64,15 +65,15 @@ extension ControllerMachine {
     }
 
     private func status(at now: Moment) -> StatusView {
-        let leader = knownLeader(at: now)
+        let leader = watch.knownLeader(at: now)
         return StatusView(
             controller: settings.id,
             leader: leader,
             term: board.term,
             leaderSince: leader.flatMap { _ in cluster.leaderElectedAt },
             controllers: board.controllerSet.everyone.map { controllerView($0, leader: leader, at: now) },
-            undecided: undecided(at: now),
-            waitsFor: missingToBeReady(at: now),
+            undecided: watch.undecided(at: now),
+            waitsFor: watch.missingToBeReady(at: now),
             at: now.wall,
             freeze: cluster.freeze?.view(at: now.wall),
             applications: applications.map { applicationView($0, at: now) },
@@ -99,7 +100,7 @@ extension ControllerMachine {
 
     private func controllerView(_ id: ControllerID, leader: ControllerID?, at now: Moment) -> ControllerView {
         // The opinions of other controllers are known only through the store.
-        let opinions = isStoreSilent(at: now) && id != settings.id ? [] : board.opinions(of: id) ?? []
+        let opinions = watch.isStoreSilent(at: now) && id != settings.id ? [] : board.opinions(of: id) ?? []
         return ControllerView(
             id: id,
             place: board.places[id],
@@ -135,12 +136,12 @@ extension ControllerMachine {
             openProposal: state.openProposal,
             freeze: state.freeze?.view(at: now.wall),
             coolDownUntil: coolDownEnd.flatMap { $0 > now.wall ? $0 : nil },
-            heldBy: hold(on: state).map { [Denial(.restored, $0)] } ?? moves.denials(of: state),
+            heldBy: state.hold.map { [Denial(.restored, $0)] } ?? recovery.moves.denials(of: state),
             regions: state.plan.regions.map { regionView($0, state, at: now) },
             toDo: toDo(for: state, at: now),
             lastMove: lastMove(of: state),
             onCall: shownOnCall(state),
-            acknowledgementsUnknown: acknowledgements.failures(on: state.plan.communications.channels),
+            acknowledgementsUnknown: people.acknowledgements.failures(on: state.plan.communications.channels),
             fencedBy: latestFence(of: state)
         )
     }
@@ -155,7 +156,7 @@ extension ControllerMachine {
 
     /// The person whose turn it is, for colleagues who look for them.
     private func shownOnCall(_ state: ApplicationState) -> String? {
-        let people = peopleOnCall(for: state.plan.application)
+        let people = people.peopleOnCall(for: state.plan.application)
         return people.isEmpty ? nil : people.map(\.card).joined(separator: "; ")
     }
 
@@ -177,24 +178,26 @@ extension ControllerMachine {
         }.max { $0.endedAt < $1.endedAt }
     }
 
-    private var applications: [ApplicationState] { applicationsByPriority.compactMap { cluster.applications[$0] } }
+    private var applications: [ApplicationState] {
+        cluster.applicationsByPriority.compactMap { cluster.applications[$0] }
+    }
 
     /// What would stop or spoil the next failover although nothing is wrong now, each with what ends it.
     private func toDo(for state: ApplicationState, at now: Moment) -> [String] {
-        if let unfinished = unfinished(state) { return [unfinished.summary] }
+        if let unfinished = recovery.unfinished(state) { return [unfinished.summary] }
         // A move that is under way makes the old primary a standby at its end.
         let isMoving = cluster.openRecovery(of: state.plan.application)?.state.header.isMove ?? false
-        let alone = isMoving ? [] : divergences(of: state, at: now.instant)
+        let alone = isMoving ? [] : watch.divergences(of: state, at: now.instant)
         let current = (state.adoptionsToDo + alone.map(\.obstacle)).map(\.summary)
-        let found = isWell(state) ? obstacleWatch.obstacles(of: state.plan.application) : []
+        let found = watch.isWell(state) ? recovery.obstacleWatch.obstacles(of: state.plan.application) : []
         return current + found.map(\.summary).filter { !current.contains($0) }
     }
 
     private func regionView(_ region: PlannedRegion, _ state: ApplicationState, at now: Moment) -> RegionView {
         let application = state.plan.application
-        let judge = verdicts.judges[JudgedPair(application: application, region: region.id)]
+        let judge = watch.verdicts.judges[JudgedPair(application: application, region: region.id)]
         let suspected = judge?.suspected(by: state.plan.detection)
-        let expected = agents.values.filter { $0.region == region.id && $0.isExpected(at: now.instant) }
+        let expected = watch.agents.values.filter { $0.region == region.id && $0.isExpected(at: now.instant) }
         let heard = agentsHeard(in: region.id, by: state.plan.detection, at: now.instant)
         let guardians = heard.filter { $0.lease(of: application) != nil }
         let failing = heard.flatMap { $0.reports(on: application, subject: region.id) }.filter { $0.status == .down }
@@ -206,7 +209,7 @@ extension ControllerMachine {
             suspectedIn: suspected.map { max(.zero, $0.at - now.instant) },
             agentsExpected: expected.count,
             agentsHeard: heard.count,
-            agentsDrained: agents.values.count { $0.region == region.id && $0.isDrained },
+            agentsDrained: watch.agents.values.count { $0.region == region.id && $0.isDrained },
             guardiansOpen: guardians.count { $0.isOpen(for: application, at: now.instant) },
             guardiansFenced: guardians.count { !$0.isOpen(for: application, at: now.instant) },
             failingChecks: Set(failing.map(\.check)).sorted()
@@ -214,30 +217,31 @@ extension ControllerMachine {
     }
 
     private func agentsHeard(in region: RegionID, by detection: Detection, at now: Instant) -> [AgentView] {
-        agents.values.filter {
-            $0.region == region && $0.isExpected(at: now) && $0.hasReported && !isRefused($0.id)
+        watch.agents.values.filter {
+            $0.region == region && $0.isExpected(at: now) && $0.hasReported && !people.isRefused($0.id)
                 && !$0.isUnheard(for: detection.silenceAfter, at: now)
         }
     }
 
     private func explanation(of region: RegionID, at now: Moment) -> ExplanationView? {
-        let judgements = applicationsByPriority.compactMap { application -> ExplanationView.Judgement? in
+        let judgements = cluster.applicationsByPriority.compactMap { application -> ExplanationView.Judgement? in
             guard let state = cluster.applications[application], let planned = state.plan.region(region) else {
                 return nil
             }
             let view = regionView(planned, state, at: now)
-            let assessment = assessment(of: region, for: application)
+            let assessment = watch.assessment(of: region, for: application)
             let blindness =
-                isBlind(at: now.instant) ? ["\(settings.id) hears no agent of another region: \(Self.blind)"] : []
+                watch.isBlind(at: now.instant) ? ["\(settings.id) hears no agent of another region: \(Self.blind)"] : []
             return ExplanationView.Judgement(
                 application: application,
                 state: view,
                 isActive: state.assignment.region == region,
-                evidence: blindness + (assessment?.evidence(at: verdicts.judgedAt) ?? ["no agent has reported yet"])
+                evidence: blindness
+                    + (assessment?.evidence(at: watch.verdicts.judgedAt) ?? ["no agent has reported yet"])
                     + uncounted(state, in: region, at: now.instant),
                 missing: (assessment.map { $0.missing(for: view) } ?? []) + held(state, in: region)
                     + (state.assignment.region == region && assessment?.needsAPerson == true
-                        ? [ControllerTurn.advice(toMove: application)] : [])
+                        ? [state.adviceToMove] : [])
             )
         }
         return judgements.isEmpty ? nil : ExplanationView(region: region, judgements: judgements)
@@ -257,7 +261,7 @@ extension ControllerMachine {
     /// Why a failover that is wanted does not happen now.
     private func held(_ state: ApplicationState, in region: RegionID) -> [String] {
         guard state.assignment.region == region else { return [] }
-        return moves.denials(of: state).map { "failover held: \($0)" }
+        return recovery.moves.denials(of: state).map { "failover held: \($0)" }
     }
 
     private func agentView(_ agent: AgentView, at now: Moment) -> AgentStateView {
@@ -324,50 +328,5 @@ extension Assessment {
             missing.append("for failed: \(down) of \(votes.count) vantage regions see it down, \(quorum) are needed")
         }
         return missing
-    }
-}
-
-extension ControllerMachine {
-    /// The facts that this controller knows for the lint of a plan.
-    package func lintFacts(for application: ApplicationID?) -> LintFacts {
-        let known = agents.values.filter { $0.hello != nil && !$0.isDrained }.map { agent in
-            LintFacts.Agent(
-                id: agent.id,
-                region: agent.region,
-                hooks: agent.hello?.hooks ?? [],
-                fence: agent.hello?.fences.first { $0.application == application },
-                fencesWithoutPlan: (agent.hello?.fences ?? []).map(\.application).filter {
-                    cluster.applications[$0] == nil
-                },
-                hookDefects: agent.hello?.hookDefects ?? [:],
-                mostChecks: agent.hello?.mostChecks ?? AgentReport.mostChecks,
-                databases: application.map { agent.databases(of: $0) } ?? []
-            )
-        }
-        var facts = LintFacts(agents: known.isEmpty ? nil : known, controllers: knownControllers)
-        for agent in agents.values where agent.isEnrolled && !agent.isDrained && agent.hello == nil {
-            facts.silentAgents[agent.region, default: 0] += 1
-        }
-        for (name, state) in cluster.applications where name != application {
-            for region in state.plan.regions {
-                facts.checksOfOthers[region.id, default: 0] += state.plan.checksRun(in: region.id)
-            }
-        }
-        return facts
-    }
-
-    /// Where all controllers stand; `nil` while one of them has never registered.
-    private var knownControllers: [ControllerID: RegionID]? {
-        let members = board.controllerSet.members
-        let known = members.compactMap { id in board.places[id].map { (id, $0.region) } }
-        return known.count == members.count ? Dictionary(uniqueKeysWithValues: known) : nil
-    }
-}
-
-extension ApplicationState {
-    /// For each group of records that is not managed here yet.
-    var commandsToAdopt: [String] {
-        plan.dns.map(\.id).filter { !adoptedDNS.contains($0) }
-            .map { "holdfast dns adopt \(plan.application) \($0) --reason …" }
     }
 }

@@ -1,12 +1,5 @@
 import Domain
 
-/// A page that a channel shows.
-package struct SentPage: Hashable, Sendable {
-    package var incident: IncidentID
-    package var deduplicationKey: String
-    package var channel: Channel
-}
-
 /// What the leader asks the channels that know who has acknowledged a page. While no such page is open, it asks nothing.
 struct AcknowledgementWatch: Sendable {
     /// When the next page is asked about: one after the other, so that a service is asked a few times a second at most.
@@ -49,19 +42,19 @@ struct AcknowledgementWatch: Sendable {
     }
 }
 
-extension ControllerTurn {
+extension People {
     /// People acknowledge a page where they got it.
     mutating func watchAcknowledgements() {
-        guard now.instant >= machine.acknowledgements.dueAt else { return }
-        if machine.acknowledgements.isRoundOver { machine.acknowledgements.begin(pagesToAskAbout) }
-        guard let page = machine.acknowledgements.takeNext(at: now.instant),
-            machine.cluster.incidents[page.incident]?.isUnacknowledged == true
+        guard now.instant >= acknowledgements.dueAt else { return }
+        if acknowledgements.isRoundOver { acknowledgements.begin(pagesToAskAbout) }
+        guard let page = acknowledgements.takeNext(at: now.instant),
+            cluster.incidents[page.incident]?.isUnacknowledged == true
         else { return }
-        orderNow(.readAcknowledgements(page))
+        emitNow(.readAcknowledgements(page))
     }
 
     private var pagesToAskAbout: [SentPage] {
-        machine.cluster.openIncidents.filter(\.isUnacknowledged).flatMap { incident in
+        cluster.openIncidents.filter(\.isUnacknowledged).flatMap { incident in
             channelsWithPage(about: incident).filter(\.tellsAcknowledgements).map {
                 SentPage(incident: incident.id, deduplicationKey: incident.subject.deduplicationKey, channel: $0)
             }
@@ -69,10 +62,10 @@ extension ControllerTurn {
     }
 
     mutating func note(_ acknowledgements: [Acknowledgement], of page: SentPage, failure: DeliveryFailure?) {
-        guard machine.isLeader else { return }
-        machine.acknowledgements.noteAnswer(of: page.channel, failure, at: now.instant)
+        guard isLeader else { return }
+        self.acknowledgements.noteAnswer(of: page.channel, failure, at: now.instant)
         // The service may still show earlier trouble under the same name, which someone had acknowledged.
-        guard let incident = machine.cluster.incidents[page.incident], incident.isUnacknowledged,
+        guard let incident = cluster.incidents[page.incident], incident.isUnacknowledged,
             let first = acknowledgements.first(where: { $0.at + Self.tolerableSkew >= incident.openedAt })
         else { return }
         acknowledge(incident, by: first.by, on: page.channel.id, isShownThere: true)
@@ -103,4 +96,62 @@ extension ControllerTurn {
 
 extension Incident {
     var isUnacknowledged: Bool { resolvedAt == nil && acknowledgedBy == nil }
+}
+
+// Links in pages: any controller takes an acknowledgement. The leader journals its own, and those that others publish.
+extension People {
+    mutating func take(_ acknowledgement: LinkAcknowledgement) {
+        guard !linkAcknowledgements.contains(where: { $0.incident == acknowledgement.incident }) else { return }
+        linkAcknowledgements.append(acknowledgement)
+        passOnLinkAcknowledgements()
+    }
+
+    /// As leader, journals what the journal lacks. What a leader records may fail to be committed: then the next one gets it from here.
+    mutating func passOnLinkAcknowledgements() {
+        let taken = linkAcknowledgements
+        if isLeader {
+            let others = board.controllerSet.everyone.flatMap {
+                board.publications[$0]?.acknowledgements ?? []
+            }
+            for one in taken + others {
+                guard let incident = cluster.incidents[one.incident], incident.isUnacknowledged else {
+                    continue
+                }
+                acknowledge(incident, by: one.by, on: one.channel)
+            }
+        }
+        linkAcknowledgements = taken.filter {
+            guard let incident = cluster.incidents[$0.incident] else { return false }
+            return isLeader ? incident.resolvedAt == nil : incident.isUnacknowledged
+        }
+    }
+
+    /// What people see who open the link in a page; `nil` for an incident that is not known.
+    func linkedIncident(_ id: IncidentID, on channel: ChannelID, at now: Timestamp) -> LinkedIncident? {
+        guard let incident = cluster.incidents[id] else { return nil }
+        return LinkedIncident(
+            id: id,
+            title: incident.headline,
+            openedAt: incident.openedAt,
+            resolvedAt: incident.resolvedAt,
+            commander: incident.commander,
+            reader: reader(of: channel),
+            isPassedOn: linkAcknowledgements.contains { $0.incident == id },
+            now: now
+        )
+    }
+
+    /// The only person who gets what is sent there; `nil` where another plan has a channel of that name for more people.
+    func reader(of channel: ChannelID) -> OperatorName? {
+        let plans = cluster.applications.values.map(\.plan.communications)
+        let isShared = plans.contains { plan in
+            plan.channels.contains { $0.id == channel } && !plan.contacts.contains { $0.channel == channel }
+        }
+        guard !isShared else { return nil }
+        let contacts = plans.flatMap(\.contacts).filter {
+            ($0.channel?.rawValue ?? $0.id.rawValue) == channel.rawValue
+        }
+        let names = Set(contacts.map { $0.name ?? $0.id.rawValue })
+        return names.count == 1 ? names.first.map { OperatorName($0) } : nil
+    }
 }

@@ -1,37 +1,19 @@
 import Domain
 import Runbook
 
-/// What customers read on one channel about one application: that they are without it, or that this is over.
-package struct AnnouncementState: Hashable, Sendable {
-    var incident: IncidentID
-    var text: String
-    var isOver: Bool
-    /// Since when they were without it.
-    var lossSince: Timestamp
-    /// When it was decided. The same time makes a repetition the same message.
-    var since: Timestamp
-    var isDelivered = false
-}
-
-/// Whether a person has allowed customers to read of an incident.
-package struct AnnouncementAnswer: Hashable, Sendable {
-    var incident: IncidentID
-    var isApproved: Bool
-}
-
 // Customers read that they are without the application, and that this is over when that is certain. What they were told is never left
 // standing.
-extension ControllerTurn {
+extension People {
     mutating func tellCustomers() {
-        let announcing = machine.cluster.applications.values.filter { !$0.plan.communications.announcements.isEmpty }
+        let announcing = cluster.applications.values.filter { !$0.plan.communications.announcements.isEmpty }
         guard !announcing.isEmpty else { return }
         for state in announcing {
             if state.lossSince != nil {
-                guard let incident = machine.losses(of: state).first else { continue }
+                guard let incident = cluster.losses(of: state).first else { continue }
                 for announcement in state.plan.communications.announcements {
                     begin(announcement, of: state, in: incident)
                 }
-            } else if machine.cluster.openRecovery(of: state.plan.application)?.state.servesCustomers ?? true {
+            } else if cluster.openRecovery(of: state.plan.application)?.state.servesCustomers ?? true {
                 for announcement in state.plan.communications.announcements { end(announcement, of: state) }
             }
         }
@@ -49,7 +31,7 @@ extension ControllerTurn {
         guard announcement.needsApproval else {
             return publish(announcement, for: state, in: incident.id, isOver: false)
         }
-        let asked = machine.cluster.questions.values.first {
+        let asked = cluster.questions.values.first {
             $0.question.application == state.plan.application
                 && $0.question.subject == .announcement(incident.id, channel)
         }
@@ -63,7 +45,7 @@ extension ControllerTurn {
         let application = state.plan.application
         let limit = announcement.publishAfter.map { "; without an answer they read it in \($0.text)" } ?? ""
         let question = Question(
-            id: QuestionID("Q-\(machine.cluster.questionCount + 1)"),
+            id: QuestionID("Q-\(cluster.questionCount + 1)"),
             application: application,
             subject: .announcement(incident.id, announcement.channel),
             text: "may customers read on \(announcement.channel): \(announcement.text)\(limit)",
@@ -83,7 +65,7 @@ extension ControllerTurn {
 
     private mutating func end(_ announcement: Announcement, of state: ApplicationState) {
         let application = state.plan.application
-        for asked in machine.cluster.questions.values.map(\.question).sorted(by: { $0.id < $1.id })
+        for asked in cluster.questions.values.map(\.question).sorted(by: { $0.id < $1.id })
         where asked.application == application && asked.isAnnouncement(on: announcement.channel) {
             record(.question(.withdrawn(question: asked.id, reason: "customers have the application again")))
         }
@@ -116,7 +98,7 @@ extension ControllerTurn {
 
     /// What an earlier leader has decided and perhaps not sent.
     mutating func tellCustomersAgain() {
-        for (application, state) in machine.cluster.applications {
+        for (application, state) in cluster.applications {
             for channel in state.announcements.keys.sorted() where state.announcements[channel]?.isDelivered == false {
                 sendPresentState(on: channel, to: application)
             }
@@ -125,15 +107,15 @@ extension ControllerTurn {
 
     /// A message that was overtaken by a newer one has replaced that.
     mutating func correctWhatCustomersRead(after notification: Notification, on channel: ChannelID) {
-        guard let application = notification.application, machine.cluster.isForCustomers(notification),
-            let present = machine.cluster.applications[application]?.announcements[channel],
+        guard let application = notification.application, cluster.isForCustomers(notification),
+            let present = cluster.applications[application]?.announcements[channel],
             notification.deduplicationKey != present.key(of: application)
         else { return }
         sendPresentState(on: channel, to: application)
     }
 
     private mutating func sendPresentState(on id: ChannelID, to application: ApplicationID) {
-        guard let state = machine.cluster.applications[application], let present = state.announcements[id],
+        guard let state = cluster.applications[application], let present = state.announcements[id],
             let channel = state.plan.communications.channel(to: id.rawValue)
         else { return }
         let lines = present.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
@@ -146,11 +128,9 @@ extension ControllerTurn {
             details: Array(lines.dropFirst()),
             at: present.since
         )
-        order(.notify(PendingNotification(notification: notification, channel: channel)))
+        emit(.notify(PendingNotification(notification: notification, channel: channel)))
     }
-}
 
-extension ControllerMachine {
     /// When an announcement is due by time alone.
     var announcementDues: [Timestamp] {
         cluster.applications.values.flatMap { state -> [Timestamp] in
@@ -160,63 +140,6 @@ extension ControllerMachine {
             let asked = cluster.questions.values.filter { $0.question.application == state.plan.application }
             return announcements.map { lossSince + $0.after }
                 + announcements.compactMap(\.publishAfter).flatMap { limit in asked.map { $0.askedAt + limit } }
-        }
-    }
-}
-
-extension AnnouncementState {
-    /// Each message has its own: services post nothing twice under one key.
-    fileprivate func key(of application: ApplicationID) -> String {
-        "\(ClusterState.customers(of: application))\(since.milliseconds)"
-    }
-}
-
-extension ClusterState {
-    fileprivate static func customers(of application: ApplicationID) -> String { "holdfast/\(application)/customers/" }
-
-    func isForCustomers(_ notification: Notification) -> Bool {
-        notification.application.map { notification.deduplicationKey.hasPrefix(Self.customers(of: $0)) } ?? false
-    }
-
-    /// Whether customers are still to read it: later news replaces what was not delivered.
-    func isOwedToCustomers(_ notification: Notification, on channel: ChannelID) -> Bool {
-        guard let application = notification.application,
-            let present = applications[application]?.announcements[channel]
-        else { return false }
-        return !present.isDelivered && present.key(of: application) == notification.deduplicationKey
-    }
-
-    mutating func noteAnnouncement(
-        of application: ApplicationID,
-        on channel: ChannelID,
-        in incident: IncidentID,
-        _ text: String,
-        isOver: Bool,
-        at time: Timestamp
-    ) {
-        guard let state = applications[application] else { return }
-        applications[application]?.announcements[channel] = AnnouncementState(
-            incident: incident,
-            text: text,
-            isOver: isOver,
-            lossSince: state.lossSince ?? state.announcements[channel]?.lossSince ?? time,
-            since: time
-        )
-    }
-
-    mutating func noteDelivery(of key: String, on channel: ChannelID) {
-        guard key.contains("/customers/") else { return }
-        for (application, state) in applications where state.announcements[channel]?.key(of: application) == key {
-            applications[application]?.announcements[channel]?.isDelivered = true
-        }
-    }
-}
-
-extension ApplicationState {
-    /// The channels on which customers read that they are without it, or have not heard that this is over.
-    var standingAnnouncements: [ChannelID] {
-        announcements.keys.sorted().filter { channel in
-            announcements[channel].map { !$0.isOver || !$0.isDelivered } ?? false
         }
     }
 }

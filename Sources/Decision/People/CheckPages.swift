@@ -2,17 +2,17 @@ import Domain
 import Runbook
 
 // Problems that agents find on their own hosts and that people have to fix.
-extension ControllerTurn {
+extension People {
     /// A closed fence was opened without its agent: for a while there may have been two writers.
-    mutating func pageAboutOpenFences(of agent: AgentView, before older: AgentReport?) {
-        guard let report = agent.report, !report.host.fencesFoundOpen.isEmpty else { return }
+    mutating func pageAboutOpenFences(of id: AgentID, before older: AgentReport?) {
+        guard let agent = watch.agents[id], let report = agent.report else { return }
         let known = older?.process == report.process ? older?.host.fencesFoundOpen ?? [:] : [:]
         for (application, times) in report.host.fencesFoundOpen.sorted(by: { $0.key < $1.key })
         where times > known[application, default: 0] {
             let subject = IncidentSubject.fence(agent.id, application)
             let count = "times found open since the agent's process \(report.process) began: \(times)"
             // A controller that has just started hears again what its predecessor has paged.
-            guard !machine.cluster.hasEverTold(count, about: subject) else { continue }
+            guard !cluster.hasEverTold(count, about: subject) else { continue }
             raise(
                 subject,
                 "\(application): the closed fence of agent \(agent.id) in \(agent.region) was found open, and is closed again",
@@ -24,35 +24,48 @@ extension ControllerTurn {
         }
     }
 
+    /// Records at managed names that would not move with the application.
+    mutating func page(about staying: [DNSNeighbour], of task: DNSTask) {
+        guard let state = cluster.applications[task.application] else { return }
+        let subject = IncidentSubject.dnsNeighbours(task.group.id, task.application)
+        guard let first = staying.first else { return settle(subject, "all records of its names move with it") }
+        // An adoption tells of them itself, and before one there are wildcards, which do not count after it.
+        guard state.adoptedDNS.contains(task.group.id) else { return }
+        let others = staying.count > 1 ? " and \(staying.count - 1) more" : ""
+        let title = "\(task.application): \(first.name) \(first.type)\(others) would not move with it"
+        let details = watch.recordsThatStay(of: state).flatMap { $0.split(separator: "\n").map(String.init) }
+        raiseOnce(subject, title, details: details)
+    }
+
     /// Pages for checks whose trouble no verdict shows: those that cannot be run, that warn, that are not critical, and those of
     /// backups.
     mutating func pageAboutChecks() {
-        let (idle, backups) = (machine.idleChecks(at: now.instant), machine.failingBackups(at: now.instant))
+        let (idle, backups) = (idleChecks(at: now.instant), failingBackups(at: now.instant))
         for (subject, agents) in idle.inOrder {
             guard case .check(let check, let application) = subject else { continue }
             raiseOnce(subject, "\(application): the check \(check) cannot be run", details: agents)
         }
-        let warnings = machine.lastingWarnings(at: now.instant)
+        let warnings = lastingWarnings(at: now.instant)
         for (subject, agents) in warnings.inOrder {
             guard case .check(let check, let application) = subject else { continue }
             raiseOnce(subject, "\(application): the check \(check) warns", details: agents)
         }
         for (subject, agents) in backups.inOrder {
-            guard case .check(let check, let application) = subject, !machine.isToldOtherwise(check, of: application)
+            guard case .check(let check, let application) = subject, !isToldOtherwise(check, of: application)
             else { continue }
             raiseOnce(subject, "\(application): the backups fail the check \(check)", details: agents)
         }
-        for (subject, agents) in machine.uncountedFailures(at: now.instant).inOrder {
+        for (subject, agents) in uncountedFailures(at: now.instant).inOrder {
             guard case .check(let check, let application) = subject,
-                machine.cluster.applications[application].map(machine.isWell) == true
+                cluster.applications[application].map(watch.isWell) == true
             else { continue }
             raiseOnce(subject, "\(application): the check \(check) is down in the active region", details: agents)
         }
-        for incident in machine.cluster.openIncidents
+        for incident in cluster.openIncidents
         where idle[incident.subject] == nil && backups[incident.subject] == nil {
             guard case .check(let check, let application) = incident.subject,
-                !machine.isWarning(check, of: application),
-                isKnown(check, of: application), !machine.hasUncountedFailure(check, of: application, at: now.instant)
+                !isWarning(check, of: application),
+                isKnown(check, of: application), !hasUncountedFailure(check, of: application, at: now.instant)
             else { continue }
             settle(incident.subject, "the check has recovered, or is no longer needed")
         }
@@ -60,13 +73,14 @@ extension ControllerTurn {
 
     /// With a new plan, or a new leader, the state of a check is unknown until all agents have reported it.
     private func isKnown(_ check: CheckID, of application: ApplicationID) -> Bool {
-        guard let plan = machine.cluster.applications[application]?.plan, let definition = plan.check(check) else {
+        guard let plan = cluster.applications[application]?.plan, let definition = plan.check(check) else {
             return true
         }
-        let reports = machine.agents.values.filter {
-            $0.isExpected(at: now.instant) && !machine.isForOthers(definition.uses, definition.with, than: $0)
+        let reports = watch.agents.values.filter {
+            $0.isExpected(at: now.instant) && !watch.isForOthers(definition.uses, definition.with, than: $0)
         }.flatMap { $0.report?.checks ?? [] }.filter { $0.check == check && $0.application == application }
-        return hasHeardEverybody(plan.detection) && !reports.isEmpty && reports.allSatisfy { $0.status != .unknown }
+        return member.hasHeardEverybody(plan.detection) && !reports.isEmpty
+            && reports.allSatisfy { $0.status != .unknown }
     }
 }
 
@@ -76,14 +90,14 @@ extension [IncidentSubject: [String]] {
     }
 }
 
-extension ControllerMachine {
+extension People {
     /// The failing checks of backups, with the summary of each agent.
     fileprivate func failingBackups(at now: Instant) -> [IncidentSubject: [String]] {
         var failing: [IncidentSubject: [String]] = [:]
         for (application, state) in cluster.applications {
             let checks = Set(state.plan.checks.filter(\.isAboutBackups).map(\.id))
             guard !checks.isEmpty else { continue }
-            for agent in agents.values where agent.isExpected(at: now) {
+            for agent in watch.agents.values where agent.isExpected(at: now) {
                 for report in agent.reports(on: application, subject: agent.region)
                 where report.status == .down && checks.contains(report.check) {
                     failing[.check(report.check, application), default: []].append(
@@ -107,7 +121,7 @@ extension ControllerMachine {
         let isToldAsExposure =
             state.plan.check(check)?.measures != nil && cluster.openIncident(about: .exposure(application)) != nil
             && !lossWatch.clearlyWithinObjective.contains(application)
-        return !isWell(state) || isToldAsExposure
+        return !watch.isWell(state) || isToldAsExposure
     }
 
     /// Checks that have warned for long.
@@ -116,14 +130,16 @@ extension ControllerMachine {
     }
 
     fileprivate func isWarning(_ check: CheckID, of application: ApplicationID) -> Bool {
-        agents.all(where: \.isTroubled).contains { agent in
+        watch.agents.all(where: \.isTroubled).contains { agent in
             agent.warnedSince.keys.contains { $0.check == check && $0.application == application }
         }
     }
 
     /// Checks that could not be run for long. One that another agent of the region can run does not count.
     fileprivate func idleChecks(at now: Instant) -> [IncidentSubject: [String]] {
-        lasting({ $0.notRunSince }, at: now) { agent, _, check in !isForOthers(check.uses, check.with, than: agent) }
+        lasting({ $0.notRunSince }, at: now) { agent, _, check in
+            !watch.isForOthers(check.uses, check.with, than: agent)
+        }
     }
 
     /// Checks of active regions that have been down for long and make no verdict.
@@ -139,7 +155,7 @@ extension ControllerMachine {
         guard let state = cluster.applications[application], state.plan.check(check)?.isCritical == false else {
             return false
         }
-        return agents.values.contains { agent in
+        return watch.agents.values.contains { agent in
             agent.region == state.assignment.region && agent.isExpected(at: now)
                 && agent.reports(on: application, subject: agent.region).contains {
                     $0.check == check && $0.status == .down
@@ -155,7 +171,7 @@ extension ControllerMachine {
         where counts: (AgentView, ApplicationState, CheckDefinition) -> Bool
     ) -> [IncidentSubject: [String]] {
         var found: [IncidentSubject: [String]] = [:]
-        for agent in agents.all(where: \.isTroubled) where !trouble(agent).isEmpty && agent.isExpected(at: now) {
+        for agent in watch.agents.all(where: \.isTroubled) where !trouble(agent).isEmpty && agent.isExpected(at: now) {
             for report in agent.report?.checks ?? [] {
                 guard let since = trouble(agent)[AgentView.SeenCheck(report)],
                     since + patience <= now,
@@ -169,8 +185,16 @@ extension ControllerMachine {
         return found
     }
 
+    /// When people are told about checks that stay as they are.
+    var checkDues: [Instant] {
+        watch.agents.all(where: \.isTroubled).flatMap { agent in
+            agent.downSince.values.map { $0 + Self.longestUntold }
+                + agent.warnedSince.values.map { $0 + Self.longestUntoldWarning }
+        }
+    }
+
     /// Short trouble causes no page; a host that has just started, or is busy, runs all its checks well before.
-    static let longestUntold = Duration.seconds(60)
+    private static let longestUntold = Duration.seconds(60)
     /// Warnings are not urgent.
-    static let longestUntoldWarning = Duration.seconds(600)
+    private static let longestUntoldWarning = Duration.seconds(600)
 }

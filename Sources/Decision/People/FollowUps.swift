@@ -1,61 +1,10 @@
 import Domain
 import OperatorAPI
 
-/// A promised action, and what became of it.
-package struct ActionState: Hashable, Sendable {
-    var action: PromisedAction
-    var remindedAt: Timestamp?
-}
-
-/// How the reviews of one application's plan stand.
-package struct ReviewState: Hashable, Sendable {
-    /// The last one, or the first plan.
-    var since: Timestamp
-    var version: PlanVersion?
-    var by: OperatorName?
-    /// When customers were last without the application: that is to be learned from.
-    var outageEndedAt: Timestamp?
-    var remindedAt: Timestamp?
-    /// The infrastructure at the last review.
-    var seen: Infrastructure
-    /// What has become of it since.
-    private(set) var changes: [String] = []
-    /// When it changed; `nil` again when people have been reminded, which is done once.
-    var changedAt: Timestamp?
-
-    /// After an outage or a change of the infrastructure the plan is reviewed soon.
-    func due(every interval: Duration) -> Timestamp {
-        let lesson = outageEndedAt.flatMap { $0 > since ? $0 : nil }
-        return [lesson, changedAt].compactMap { $0.map { $0 + Self.soon } }.reduce(since + interval, min)
-    }
-
-    mutating func compare(_ present: Infrastructure, at time: Timestamp) {
-        // What was there already is no change when it is heard of first.
-        seen.equipment = seen.equipment ?? present.equipment
-        let newer = present.changes(since: seen)
-        guard newer != changes else { return }
-        changes = newer
-        changedAt = newer.isEmpty ? nil : changedAt ?? time
-    }
-
-    /// What has changed, in one line; `nil` if nothing has.
-    fileprivate var news: String? {
-        guard !changes.isEmpty else { return nil }
-        let rest = changes.count - Self.mostNamed
-        let more = rest > 0 ? ["and \(rest) more: holdfast actions"] : []
-        let before = version.map { "version \($0) was reviewed" } ?? "the first plan"
-        return "changed since \(before): " + (changes.prefix(Self.mostNamed) + more).joined(separator: "; ")
-    }
-
-    private static let soon = Duration.seconds(7 * 86_400)
-    /// As many as a page can show.
-    private static let mostNamed = 10
-}
-
 // What people have promised, and the reviews of plans: they are reminded until it is done, and no one is woken.
-extension ControllerTurn {
+extension People {
     mutating func remindOfFollowUps() {
-        for reminder in machine.reminders where reminder.due <= now.wall {
+        for reminder in reminders where reminder.due <= now.wall {
             record(.followUp(.reminded(reminder.followUp)))
             let notification = Notification(
                 deduplicationKey: reminder.key,
@@ -67,65 +16,11 @@ extension ControllerTurn {
                 at: now.wall
             )
             for channel in channels(for: reminder.application) {
-                order(.notify(PendingNotification(notification: notification, channel: channel)))
+                emit(.notify(PendingNotification(notification: notification, channel: channel)))
             }
         }
     }
 
-    mutating func promise(
-        _ text: String,
-        _ owner: String,
-        _ due: Timestamp,
-        _ incident: IncidentID?,
-        _ application: ApplicationID?,
-        for request: RequestNumber,
-        by name: OperatorName
-    ) {
-        let about = incident.flatMap { machine.cluster.incidents[$0] }
-        guard incident == nil || about != nil else { return answer(request, .usage, "there is no such incident") }
-        if let refusal = machine.refusalOfNewRecords { return answer(request, .refused, refusal) }
-        guard application.map({ machine.cluster.applications[$0] != nil }) ?? true else {
-            return answer(request, .usage, "there is no such application")
-        }
-        let action = PromisedAction(
-            id: ActionID("A-\(machine.cluster.actions.count + 1)"),
-            text: text,
-            owner: owner,
-            due: due,
-            application: application ?? about?.applications.first,
-            incident: incident
-        )
-        record(.followUp(.promised(action, by: name)))
-        answer(request, .done, "\(action.id) is noted; people are reminded of it from \(due.text) on")
-    }
-
-    mutating func finish(_ id: ActionID, _ reason: String, for request: RequestNumber, by name: OperatorName) {
-        if let refusal = machine.refusalOfNewRecords { return answer(request, .refused, refusal) }
-        guard let action = machine.cluster.actions[id]?.action else {
-            return answer(request, .usage, "there is no action \(id); see holdfast actions --all")
-        }
-        if action.doneBy == nil { record(.followUp(.done(action: id, by: name, reason: reason))) }
-        answer(request, .done, "\(id) is done")
-    }
-
-    mutating func review(
-        _ application: ApplicationID,
-        _ reason: String,
-        for request: RequestNumber,
-        by name: OperatorName
-    ) {
-        if let refusal = machine.refusalOfNewRecords { return answer(request, .refused, refusal) }
-        guard let state = machine.cluster.applications[application] else {
-            return answer(request, .usage, "there is no plan for \(application)")
-        }
-        let version = state.planVersion
-        record(.followUp(.reviewed(application: application, version: version, by: name, reason: reason)))
-        let next = state.plan.reviews.map { "; the next review is due at \(now.wall + $0)" } ?? ""
-        answer(request, .done, "version \(version) of the plan of \(application) is reviewed\(next)")
-    }
-}
-
-extension ControllerMachine {
     /// Something that people are told of when it is due, and then every week.
     struct Reminder {
         var followUp: FollowUp
@@ -192,5 +87,52 @@ extension ControllerMachine {
                 )
             }
         )
+    }
+}
+
+// What agents have on their hosts is recorded when it changes, so that every later leader can compare.
+extension People {
+    /// Looks now and then: a host that is set up has told all by then.
+    mutating func watchInfrastructure() {
+        guard now.instant >= infrastructureDueAt else { return }
+        infrastructureSeenAt = now.instant
+        let (found, silent) = equipment
+        for (application, state) in cluster.applications where state.plan.reviews != nil {
+            let told = found[application, default: []].sorted()
+            guard told != state.equipment, state.plan.regions.allSatisfy({ !silent.contains($0.id) }) else { continue }
+            record(.followUp(.equipped(application: application, with: told)))
+        }
+    }
+
+    /// The equipment of hosts that serve one application only: of others it is not certain whose it is. And the regions with an agent
+    /// that this controller has not heard yet.
+    private var equipment: (found: [ApplicationID: Set<String>], silent: Set<RegionID>) {
+        let everyone = Set(cluster.applications.keys)
+        var found: [ApplicationID: Set<String>] = [:]
+        var silent: Set<RegionID> = []
+        for agent in watch.agents.values where agent.isDrained || agent.isExpected(at: now.instant) {
+            guard let hello = agent.hello else {
+                if !agent.isDrained { silent.insert(agent.region) }
+                continue
+            }
+            let guarded = Set(hello.fences.map(\.application))
+            let served = guarded.isEmpty ? everyone : guarded
+            guard served.count == 1, let application = served.first else { continue }
+            found[application, default: []].formUnion(hello.equipment.map { "\($0) in \(agent.region)" })
+        }
+        return (found, silent)
+    }
+
+    /// The first look is late, because older versions cannot read its record: by then an upgrade of all controllers is done.
+    var infrastructureDueAt: Instant {
+        infrastructureSeenAt.map { $0 + .seconds(600) } ?? (member.leadsSince ?? member.startedAt) + .seconds(3600)
+    }
+}
+
+extension AgentHello {
+    fileprivate var equipment: [String] {
+        [AgentNoun.database, .backup, .parameter, .service].flatMap { noun in
+            noun.names(in: hooks).map { "\(noun.rawValue) \($0)" }
+        }
     }
 }

@@ -8,16 +8,16 @@ struct GuardianWatch: Sendable {
     fileprivate var pagedClaims: [ApplicationID: [EpochClaim]] = [:]
 }
 
-extension ControllerTurn {
+extension People {
     /// A guardian that knows a later epoch than the store shows that the store has gone back
     /// (safety contract, 3.1 rule 8).
     mutating func pageAboutStore() {
-        for application in machine.leases.keepers.keys {
-            guard let keeper = machine.leases.keepers[application],
-                let region = machine.cluster.applications[application]?.assignment.region,
-                machine.guardians.pagedClaims[application, default: []] != keeper.guardiansAhead
+        for application in watch.leases.keepers.keys {
+            guard let keeper = watch.leases.keepers[application],
+                let region = cluster.applications[application]?.assignment.region,
+                guardians.pagedClaims[application, default: []] != keeper.guardiansAhead
             else { continue }
-            machine.guardians.pagedClaims[application] = keeper.guardiansAhead
+            guardians.pagedClaims[application] = keeper.guardiansAhead
             guard !keeper.guardiansAhead.isEmpty else { continue }
             let epoch = keeper.board.assignment.epoch
             raise(
@@ -36,26 +36,26 @@ extension ControllerTurn {
 }
 
 // Guardians that are lost while their region stays healthy: their fences have closed, so writes that reach their hosts are refused.
-extension ControllerTurn {
+extension People {
     /// One page covers all guardians that are lost together, as with a rack.
     mutating func pageAboutLostGuardians() {
-        for (region, guardians) in machine.lostGuardians(at: now.instant).sorted(by: { $0.key < $1.key }) {
+        for (region, guardians) in lostGuardians(at: now.instant).sorted(by: { $0.key < $1.key }) {
             let subject = IncidentSubject.guardians(region)
-            let known = machine.cluster.openIncident(about: subject)
+            let known = cluster.openIncident(about: subject)
             let news = guardians.filter { known?.saysLost($0.agent) != true }
             guard !news.isEmpty else { continue }
             let names = news.map(\.agent.rawValue).joined(separator: ", ")
             raise(subject, "\(region): fences closed after the loss of \(names)", details: news.map(\.words))
         }
-        for incident in machine.cluster.openIncidents {
+        for incident in cluster.openIncidents {
             if case .guardians(let region) = incident.subject { review(incident, about: region) }
         }
     }
 
     /// Two hosts with one certificate throw each other out, and only one at a time is heard.
     mutating func pageAboutDouble(of agent: AgentID) {
-        for application in (machine.agents[agent]?.hello?.fences ?? []).map(\.application)
-        where machine.cluster.applications[application] != nil {
+        for application in (watch.agents[agent]?.hello?.fences ?? []).map(\.application)
+        where cluster.applications[application] != nil {
             raiseOnce(
                 .fence(agent, application),
                 "\(application): two hosts work as agent \(agent)",
@@ -69,9 +69,9 @@ extension ControllerTurn {
 
     /// The incident ends when all agents that it names are back, however long that takes.
     private mutating func review(_ incident: Incident, about region: RegionID) {
-        let told = machine.agents.values.filter { $0.region == region && !$0.isDrained && incident.saysLost($0.id) }
+        let told = watch.agents.values.filter { $0.region == region && !$0.isDrained && incident.saysLost($0.id) }
         let back = told.filter { $0.isHeard(within: Detection.patience, at: now.instant) }
-        if back.count == told.count || !machine.hasActive(in: region) {
+        if back.count == told.count || !hasActive(in: region) {
             return settle(incident.subject, "no agent of \(region) is missing, or nothing is active there")
         }
         for agent in back {
@@ -81,35 +81,35 @@ extension ControllerTurn {
 }
 
 // Leases that ended because no controller was there to renew them: customers noticed that, and people should know why.
-extension ControllerTurn {
+extension People {
     /// To be called with the first report that this process gets from an agent.
-    mutating func noteFirstReport(of agent: AgentView) {
-        guard !machine.lapses.isDecided else { return }
+    mutating func noteFirstReport(of id: AgentID) {
+        guard !lapses.isDecided, let agent = watch.agents[id] else { return }
         for lease in agent.report?.leases ?? [] {
-            guard let state = machine.cluster.applications[lease.application], state.assignment.region == agent.region,
+            guard let state = cluster.applications[lease.application], state.assignment.region == agent.region,
                 state.assignment.epoch == lease.highestEpoch, !agent.isDrained, agent.hasSoundFence(for: state.plan)
             else { continue }
             if lease.fencedSince == nil {
-                machine.lapses.held.insert(lease.application)
+                lapses.held.insert(lease.application)
             } else {
-                machine.lapses.lapsed.insert(lease.application)
+                lapses.lapsed.insert(lease.application)
             }
         }
     }
 
     /// Once, when all agents and a leader had the time to come back. Nothing had held a lease then: all controllers had been away.
     mutating func noteLapsedLeases() {
-        guard !machine.lapses.isDecided, now.instant >= machine.lapses.dueAt(after: machine.startedAt) else { return }
-        machine.lapses.isDecided = true
-        let lapsed = machine.applicationsByPriority.filter { application in
-            guard let state = machine.cluster.applications[application] else { return false }
-            return machine.lapses.lapsed.contains(application) && !machine.lapses.held.contains(application)
+        guard !lapses.isDecided, now.instant >= lapses.dueAt(after: member.startedAt) else { return }
+        lapses.isDecided = true
+        let lapsed = cluster.applicationsByPriority.filter { application in
+            guard let state = cluster.applications[application] else { return false }
+            return lapses.lapsed.contains(application) && !lapses.held.contains(application)
                 && !state.isHeld && state.openProposal == nil && state.plan.fencing != .none
         }
-        guard machine.isLeader, !lapsed.isEmpty else { return }
-        let id = machine.cluster.nextIncident
+        guard isLeader, !lapsed.isEmpty else { return }
+        let id = cluster.nextIncident
         let title = lapsed.headline("writes were refused while no controller renewed the leases")
-        let reason = "controller \(machine.settings.id) grants leases again"
+        let reason = "controller \(settings.id) grants leases again"
         record(.incident(.opened(id: id, subject: .quorum, title: title)))
         record(.incident(.resolved(id: id, by: nil, reason: reason)))
         notify(.note, .quorum, id, title, [reason], to: channels(for: lapsed))
@@ -150,14 +150,14 @@ extension Incident {
     }
 }
 
-extension ControllerMachine {
+extension People {
     /// By region, if it is still healthy: otherwise people are paged about the region.
     fileprivate func lostGuardians(at now: Instant) -> [RegionID: [LostGuardian]] {
-        let silent = agents.all {
+        let silent = watch.agents.all {
             $0.pulse.isUnheard(for: Detection.patience, at: now) && $0.pulse.isExpected(at: now)
         }
         guard !silent.isEmpty else { return [:] }
-        let healthy = Dictionary(grouping: cluster.applications.values.filter(isWell), by: \.assignment.region)
+        let healthy = Dictionary(grouping: cluster.applications.values.filter(watch.isWell), by: \.assignment.region)
         var lost: [RegionID: [LostGuardian]] = [:]
         for agent in silent {
             let guarded = (healthy[agent.region] ?? []).map(\.plan).filter { agent.lease(of: $0.application) != nil }
@@ -176,28 +176,22 @@ extension ControllerMachine {
     }
 }
 
-extension Detection {
-    /// By then the fence has closed, an agent that was restarted is back, and a region that has died is no longer healthy.
-    var toleratedGuardianSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
-    fileprivate static let patience = Duration.seconds(15)
-}
-
 // Guardians that hold their leases with a bare majority: the loss of one more controller would fence their regions
 // (safety contract, 3.1 "Availability of leases").
-extension ControllerTurn {
+extension People {
     /// Only with more than one controller: with a single one, no guardian ever has a grant to spare, and plan lint says so.
     ///
     /// If a controller dies, the leases of all guardians lose a grant at once: one page covers all.
     mutating func pageAboutThinLeases() {
-        guard machine.board.controllerSet.everyone.count > 1 else { return }
-        let thin = machine.thinLeases
+        guard board.controllerSet.everyone.count > 1 else { return }
+        let thin = thinLeases
         guard !thin.isEmpty else {
-            machine.guardians.thinSince = nil
+            guardians.thinSince = nil
             return settle(.leases, "every lease has a grant to spare again, or has ended")
         }
-        let since = machine.guardians.thinSince ?? now.instant
-        machine.guardians.thinSince = since
-        guard now.instant - since >= Self.thinPatience, machine.cluster.openIncident(about: .leases) == nil else {
+        let since = guardians.thinSince ?? now.instant
+        guardians.thinSince = since
+        guard now.instant - since >= Self.thinPatience, cluster.openIncident(about: .leases) == nil else {
             return
         }
         let lines = thin.sorted { $0.key < $1.key }.map { Self.words(of: $0.key, guardians: $0.value) }
@@ -229,11 +223,11 @@ private struct ThinLease: Hashable, Comparable {
     }
 }
 
-extension ControllerMachine {
+extension People {
     /// Leases without a grant to spare, and how many guardians hold each.
     fileprivate var thinLeases: [ThinLease: Int] {
         var thin: [ThinLease: Int] = [:]
-        for agent in agents.values where agent.isConnected && !agent.isDrained {
+        for agent in watch.agents.values where agent.isConnected && !agent.isDrained {
             for lease in agent.report?.leases ?? [] {
                 guard lease.remaining != nil, lease.fencedSince == nil, lease.margin == 0,
                     board.applications[lease.application]?.assignment.region == agent.region

@@ -56,14 +56,14 @@ private struct HostTrouble: Hashable {
     var words: String
 }
 
-extension ControllerTurn {
+extension People {
     mutating func note(_ trouble: CertificateTrouble, of peer: PeerIdentity) {
         switch (trouble, peer) {
-        case (.endsSoon(let end), _): machine.hostWatch.endings[peer] = end
+        case (.endsSoon(let end), _): hostWatch.endings[peer] = end
         case (_, .agent(let region, let id)):
             // Whoever shows a refused certificate has not proven its key. So it explains only why a known agent is missing.
-            guard let agent = machine.agents[id], agent.region == region, !agent.isConnected else { return }
-            machine.hostWatch.refused[id] = trouble
+            guard let agent = watch.agents[id], agent.region == region, !agent.isConnected else { return }
+            hostWatch.refused[id] = trouble
         // Their own programs say it.
         case (_, .operator), (_, .controller): return
         }
@@ -72,35 +72,34 @@ extension ControllerTurn {
     /// Pages once for each trouble, and ends the incident when none is left.
     mutating func pageAboutHosts() {
         forgetThoseLetIn()
-        tell(machine.refusals, about: .certificates)
-        tell(machine.shortages, about: .shortages)
+        tell(refusals, about: .certificates)
+        tell(shortages, about: .shortages)
         mentionEndings()
     }
 
     private mutating func forgetThoseLetIn() {
-        guard !machine.hostWatch.refused.isEmpty else { return }
-        let agents = machine.agents
-        machine.hostWatch.refused = machine.hostWatch.refused.filter { id, _ in
-            agents[id].map { !$0.isConnected && !$0.isDrained } ?? false
+        guard !hostWatch.refused.isEmpty else { return }
+        hostWatch.refused = hostWatch.refused.filter { id, _ in
+            watch.agents[id].map { !$0.isConnected && !$0.isDrained } ?? false
         }
     }
 
     private mutating func tell(_ found: [HostTrouble], about subject: IncidentSubject) {
-        let known = machine.hostWatch.told[subject] ?? [:]
-        let isNewLeader = machine.leadsSince.map { now.instant < $0 + Self.timeToHearAll } ?? false
+        let known = hostWatch.told[subject] ?? [:]
+        let isNewLeader = member.leadsSince.map { now.instant < $0 + Self.timeToHearAll } ?? false
         let news = found.filter { trouble in
             guard known[trouble.name] == nil else { return false }
             // A new leader knows it from the incident, also where the agent comes back a moment later.
-            guard isNewLeader, machine.hostWatch.ended[trouble.name] == nil else { return true }
-            return ![" ", ":"].contains { machine.cluster.hasTold(trouble.name + $0, about: subject) }
+            guard isNewLeader, hostWatch.ended[trouble.name] == nil else { return true }
+            return ![" ", ":"].contains { cluster.hasTold(trouble.name + $0, about: subject) }
         }
-        machine.hostWatch.note(Set(found.map(\.name)), about: subject, at: now.instant)
+        hostWatch.note(Set(found.map(\.name)), about: subject, at: now.instant)
         if let first = news.first {
             let regions = Set(news.map(\.region.rawValue)).sorted().joined(separator: ", ")
             let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
             return raise(subject, "\(regions): \(first.name) \(first.state)\(more)", details: news.map(\.words))
         }
-        guard machine.hostWatch.told[subject]?.isEmpty == true, machine.cluster.openIncident(about: subject) != nil,
+        guard hostWatch.told[subject]?.isEmpty == true, cluster.openIncident(about: subject) != nil,
             hasHeardAllHosts
         else { return }
         settle(subject, "nothing of it is left")
@@ -108,9 +107,9 @@ extension ControllerTurn {
 
     /// A new leader waits for those that are missing.
     private var hasHeardAllHosts: Bool {
-        guard let since = machine.leadsSince else { return false }
+        guard let since = member.leadsSince else { return false }
         return since + Self.timeToHearAll <= now.instant
-            || machine.cluster.agents.allSatisfy { id, agent in agent.isDrained || machine.agents[id]?.hello != nil }
+            || cluster.agents.allSatisfy { id, agent in agent.isDrained || watch.agents[id]?.hello != nil }
     }
 
     /// Agents come back within seconds, and the refused ones are told of each minute.
@@ -120,38 +119,36 @@ extension ControllerTurn {
 
     /// A note a month before, for all that were made together.
     private mutating func mentionEndings() {
-        guard !machine.hostWatch.endings.isEmpty else { return }
-        guard let due = machine.hostWatch.endingsDueAt else {
-            return machine.hostWatch.endingsDueAt = now.instant + Self.timeToHearAll
+        guard !hostWatch.endings.isEmpty else { return }
+        guard let due = hostWatch.endingsDueAt else {
+            return hostWatch.endingsDueAt = now.instant + Self.timeToHearAll
         }
         guard due <= now.instant else { return }
-        let endings = machine.hostWatch.endings.sorted { ($0.value, $0.key.words) < ($1.value, $1.key.words) }
-        (machine.hostWatch.endings, machine.hostWatch.endingsDueAt) = ([:], nil)
+        let endings = hostWatch.endings.sorted { ($0.value, $0.key.words) < ($1.value, $1.key.words) }
+        (hostWatch.endings, hostWatch.endingsDueAt) = ([:], nil)
         let news = endings.map { peer, end in "the certificate of \(peer.words) ends at \(end): \(peer.renewal)" }
-            .filter { !machine.cluster.hasEverTold($0, about: .certificates) }
+            .filter { !cluster.hasEverTold($0, about: .certificates) }
         guard !news.isEmpty, let first = endings.first?.value else { return }
         let title =
             news.count == 1 ? "a certificate ends at \(first)" : "\(news.count) certificates end, the first at \(first)"
-        let id = machine.cluster.nextIncident
+        let id = cluster.nextIncident
         record(.incident(.opened(id: id, subject: .certificates, title: title)))
         record(.incident(.noted(id: id, text: news.joined(separator: "; "), by: nil)))
         record(.incident(.resolved(id: id, by: nil, reason: "there is time to renew them")))
         notify(.note, .certificates, id, title, news, to: channels(for: nil))
     }
-}
 
-extension ControllerMachine {
     /// When the leader looks at them again, even if nothing happens.
     var hostDues: [Instant] {
         [
             hostWatch.endingsDueAt, hostWatch.shortagesOverAt,
-            leadsSince.map { $0 + ControllerTurn.timeToHearAll },
+            member.leadsSince.map { $0 + Self.timeToHearAll },
         ].compactMap { $0 }
     }
 
     fileprivate var refusals: [HostTrouble] {
         hostWatch.refused.sorted { $0.key < $1.key }.compactMap { id, trouble in
-            guard let region = agents[id]?.region else { return nil }
+            guard let region = watch.agents[id]?.region else { return nil }
             let peer = PeerIdentity.agent(region: region, id: id)
             return HostTrouble(
                 name: "the certificate of \(peer.words)",
@@ -164,7 +161,7 @@ extension ControllerMachine {
     }
 
     fileprivate var shortages: [HostTrouble] {
-        agents.all { $0.hello?.shortages.isEmpty == false && !$0.isDrained }.flatMap { agent in
+        watch.agents.all { $0.hello?.shortages.isEmpty == false && !$0.isDrained }.flatMap { agent in
             (agent.hello?.shortages ?? []).map { shortage in
                 let name = "\(shortage.subject) on the host of agent \(agent.id)"
                 return HostTrouble(

@@ -6,39 +6,25 @@ struct OnCallWatch: Sendable {
     fileprivate var turns: [ApplicationID: (rota: Rota, turn: Turn)] = [:]
 }
 
-extension ControllerTurn {
+extension People {
     /// While a rota cannot be read, the last known people stay on call until the end of their turn. After that, and where it was read and
     /// does not say who is, everyone is.
     mutating func note(_ turn: Turn?, by rota: Rota, of application: ApplicationID, failure: DeliveryFailure?) {
-        guard let communications = machine.cluster.applications[application]?.plan.communications,
-            communications.onCall == rota
-        else { return }
-        let need = Readiness.Need.rota(application)
-        let unreachable = turn?.contacts.first { communications.channel(to: $0.rawValue) == nil }
-        let finding: Readiness.Finding =
-            if let failure { failure.mayRetry ? .silent(failure.reason) : .fails(failure.reason) } else {
-                unreachable.map { .fails("\($0) is on call and cannot be paged: add email or channel to the contact") }
-                    ?? .works
-            }
-        machine.readiness.note(finding, of: need, at: now.instant)
-        if let turn {
-            machine.onCall.turns[application] = (rota, turn)
-            if let end = turn.until { machine.readiness.hasten(need, to: now.instant + max(end - now.wall, .zero)) }
-            return
-        }
-        let isOver = machine.onCall.turns[application]?.turn.until.map { $0 <= now.wall } ?? false
-        if isOver || failure?.mayRetry != true { machine.onCall.turns[application] = nil }
+        guard cluster.applications[application]?.plan.communications.onCall == rota else { return }
+        if let turn { return onCall.turns[application] = (rota, turn) }
+        let isOver = onCall.turns[application]?.turn.until.map { $0 <= now.wall } ?? false
+        if isOver || failure?.mayRetry != true { onCall.turns[application] = nil }
     }
 
     // MARK: Escalation
 
     /// Pages the next people while customers are without the application and no one has acknowledged that.
     mutating func escalate() {
-        for escalation in machine.escalations where escalation.due <= now.wall {
-            guard let incident = machine.cluster.incidents[escalation.incident] else { continue }
+        for escalation in escalations where escalation.due <= now.wall {
+            guard let incident = cluster.incidents[escalation.incident] else { continue }
             // Plans of several applications may name the same person.
             let paged = incident.escalatedTo.flatMap { application, names in
-                let plan = machine.cluster.applications[application]?.plan.communications
+                let plan = cluster.applications[application]?.plan.communications
                 return names.compactMap { plan?.channel(to: $0.rawValue) }
             }
             let waited = (now.wall - escalation.since).brief
@@ -51,9 +37,7 @@ extension ControllerTurn {
             notify(.page, incident.subject, incident.id, incident.headline, lines, to: next)
         }
     }
-}
 
-extension ControllerMachine {
     /// The contacts who are on call for an application. Where that is not known, or none of them can be paged, these are all of the rota,
     /// as in a gap of a calendar if no other channel wakes anyone: better one too many than no one.
     func peopleOnCall(for application: ApplicationID) -> [Contact] {
@@ -86,7 +70,7 @@ extension ControllerMachine {
 
     var escalations: [DueEscalation] {
         cluster.openIncidents.filter { $0.subject.isLossOfService && $0.acknowledgedBy == nil }.flatMap { incident in
-            unwell(in: incident).flatMap { escalations(of: incident, for: $0) }
+            cluster.unwell(in: incident).flatMap { escalations(of: incident, for: $0) }
         }
     }
 

@@ -1,7 +1,7 @@
 import Domain
 
 // Deliveries: a page is tried again while its trouble lasts. The end of the trouble goes to every channel that may show the page.
-extension ControllerTurn {
+extension People {
     /// Tells the end of an incident on the channels that show a page about it. If a page is still on its way, the end follows when
     /// the page has arrived.
     mutating func notifyOfEnd(of incident: Incident, _ details: [String]) {
@@ -11,9 +11,9 @@ extension ControllerTurn {
 
     /// Those of a person whom the plans name.
     func channels(to person: OperatorName, in incident: Incident) -> [Channel] {
-        let applications = incident.applications.isEmpty ? machine.applicationsByPriority : incident.applications
+        let applications = incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
         return applications.compactMap { application in
-            machine.cluster.applications[application]?.plan.communications.channel(to: person.rawValue)
+            cluster.applications[application]?.plan.communications.channel(to: person.rawValue)
         }
     }
 
@@ -22,32 +22,32 @@ extension ControllerTurn {
     }
 
     private func channelsOfAll(in incident: Incident) -> [Channel] {
-        let applications = incident.applications.isEmpty ? machine.applicationsByPriority : incident.applications
-        return applications.flatMap { machine.cluster.applications[$0]?.plan.communications.staffChannels ?? [] }.unique
+        let applications = incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
+        return applications.flatMap { cluster.applications[$0]?.plan.communications.staffChannels ?? [] }.unique
     }
 
     /// Sends again what an earlier leader could not deliver.
     mutating func notifyAgain() {
-        for incident in machine.cluster.openIncidents {
+        for incident in cluster.openIncidents {
             // Whose turn has begun since then need not be woken for what someone works on.
             let channels =
                 incident.acknowledgedBy == nil ? channels(of: incident) : channelsOfAll(in: incident)
             let untold = channels.filter { !incident.told.contains($0.id) }
             notify(.page, incident.subject, incident.id, incident.headline, [], to: untold)
         }
-        for incident in machine.cluster.endsToTell { notifyOfEnd(of: incident, incident.overSince) }
+        for incident in cluster.endsToTell { notifyOfEnd(of: incident, incident.overSince) }
     }
 
     /// A channel that a plan has just brought hears of what is open: before the first plan, no one could be told at all.
     mutating func pageChannels(besides old: [ChannelID]) {
-        for incident in machine.cluster.openIncidents where incident.acknowledgedBy == nil {
+        for incident in cluster.openIncidents where incident.acknowledgedBy == nil {
             let new = channelsOfAll(in: incident).filter { !old.contains($0.id) && !incident.told.contains($0.id) }
             notify(.page, incident.subject, incident.id, incident.headline, [incident.cause].compactMap { $0 }, to: new)
         }
     }
 
     mutating func finish(_ pending: PendingNotification, failure: DeliveryFailure?) {
-        guard machine.isLeader else { return }
+        guard isLeader else { return }
         guard let failure else { return noteDelivered(pending) }
         var again = pending
         again.attempt += 1
@@ -62,11 +62,11 @@ extension ControllerTurn {
         }
         if isTriedSoon {
             let wait = NotificationQueue.retry.wait(afterFailures: pending.attempt)
-            return machine.notifications.add(again, due: now.instant + max(wait, pause))
+            return notifications.add(again, due: now.instant + max(wait, pause))
         }
         guard isKept(again) else { return }
         again.attempt = limit + 1
-        machine.notifications.keep(again, due: now.instant + max(NotificationQueue.retry.longestBackoff, pause))
+        notifications.keep(again, due: now.instant + max(NotificationQueue.retry.longestBackoff, pause))
     }
 
     private mutating func noteDelivered(_ pending: PendingNotification) {
@@ -102,9 +102,9 @@ extension ControllerTurn {
 
     /// Sends what is due. After a repair of the channel or of its entry in the plan, people get what is still true then.
     mutating func sendNotifications() {
-        for pending in machine.notifications.takeDue(at: now.instant).compactMap(renewed) {
+        for pending in notifications.takeDue(at: now.instant).compactMap(renewed) {
             if isOwed(pending.notification, on: pending.channel.id) {
-                orderNow(.notify(pending))
+                emitNow(.notify(pending))
             } else if pending.mayHaveArrived {
                 correct(pending)
             }
@@ -113,20 +113,20 @@ extension ControllerTurn {
 
     /// Whether it is still true: a page while its incident is open, an end until the same trouble begins again.
     private func isOwed(_ notification: Notification, on channel: ChannelID) -> Bool {
-        guard !machine.cluster.isForCustomers(notification) else {
-            return machine.cluster.isOwedToCustomers(notification, on: channel)
+        guard !cluster.isForCustomers(notification) else {
+            return cluster.isOwedToCustomers(notification, on: channel)
         }
         switch notification.severity {
         case .page, .acknowledged:
-            return notification.incident.map { machine.cluster.incidents[$0]?.resolvedAt == nil } ?? true
-        case .resolved: return !machine.cluster.isOpen(notification.deduplicationKey)
+            return notification.incident.map { cluster.incidents[$0]?.resolvedAt == nil } ?? true
+        case .resolved: return !cluster.isOpen(notification.deduplicationKey)
         case .note: return true
         }
     }
 
     /// Whether it is sent for as long as it is true, and not only a few times.
     private func isKept(_ pending: PendingNotification) -> Bool {
-        guard !machine.cluster.isForCustomers(pending.notification) else {
+        guard !cluster.isForCustomers(pending.notification) else {
             // Services recognise a repetition, and people who get e-mail do not.
             return pending.channel.uses.kind?.isPublic == true || !pending.mayHaveArrived
         }
@@ -138,12 +138,12 @@ extension ControllerTurn {
 
     /// A message that came too late, or may have, is followed by the present state: the receiver knows only the last one.
     private mutating func correct(_ pending: PendingNotification) {
-        guard !machine.cluster.isForCustomers(pending.notification) else { return }
+        guard !cluster.isForCustomers(pending.notification) else { return }
         let key = pending.notification.deduplicationKey
-        let open = machine.cluster.openIncidents.first { $0.subject.deduplicationKey == key }
+        let open = cluster.openIncidents.first { $0.subject.deduplicationKey == key }
         switch (pending.notification.severity, open) {
         case (.page, nil):
-            guard let incident = pending.notification.incident.flatMap({ machine.cluster.incidents[$0] }) else {
+            guard let incident = pending.notification.incident.flatMap({ cluster.incidents[$0] }) else {
                 return
             }
             notifyOfEnd(of: incident, incident.overSince, to: [pending.channel])
@@ -154,8 +154,8 @@ extension ControllerTurn {
 
     /// With the present settings of the plan, which people may have corrected; `nil` if it no longer has the channel.
     private func renewed(_ pending: PendingNotification) -> PendingNotification? {
-        let applications = pending.notification.application.map { [$0] } ?? machine.applicationsByPriority
-        let plans = applications.compactMap { machine.cluster.applications[$0]?.plan.communications }
+        let applications = pending.notification.application.map { [$0] } ?? cluster.applicationsByPriority
+        let plans = applications.compactMap { cluster.applications[$0]?.plan.communications }
         // Several plans may have channels of the same name.
         if plans.contains(where: { $0.channel(to: pending.channel.id.rawValue) == pending.channel }) { return pending }
         guard let channel = plans.lazy.compactMap({ $0.channel(to: pending.channel.id.rawValue) }).first else {

@@ -1,15 +1,15 @@
 import Domain
 
 // Regular news of an incident, for all who wait for its end.
-extension ControllerTurn {
+extension People {
     /// Tells people how a loss of service stands, as often as the plans of its applications ask for: what people have noted since the
     /// last time, and what Holdfast knows. The incident's own timeline says when that was, also to the next leader.
     mutating func tellProgress() {
-        for (incident, due) in machine.progressNotes where due <= now.wall {
+        for (incident, due) in progressNotes where due <= now.wall {
             let notes = incident.timeline.filter { $0.at > incident.lastProgress && $0.by != nil }.map(\.text)
             let asked = notes.isEmpty ? incident.commander.map { incident.question(to: $0) } : nil
             let lines =
-                notes + (asked.map { [$0] } ?? []) + machine.unwell(in: incident).prefix(Self.mostLines).map(situation)
+                notes + (asked.map { [$0] } ?? []) + cluster.unwell(in: incident).prefix(Self.mostLines).map(situation)
             let age = (now.wall - incident.openedAt).brief
             let title = "\(Incident.progress) \(age.text): \(incident.headline)"
             record(.incident(.noted(id: incident.id, text: ([title] + lines).joined(separator: "; "), by: nil)))
@@ -19,11 +19,11 @@ extension ControllerTurn {
 
     private func situation(of state: ApplicationState) -> String {
         let (application, region) = (state.plan.application, state.assignment.region)
-        let questions = machine.cluster.questions.values.map(\.question)
+        let questions = cluster.questions.values.map(\.question)
         if let question = questions.first(where: { $0.application == application && $0.holdsUpRecovery }) {
             return "\(application) waits for people: \(question.text) (holdfast approve \(question.id))"
         }
-        if let open = machine.cluster.openRecovery(of: application) {
+        if let open = cluster.openRecovery(of: application) {
             return "\(application): \(open.id) is under way: holdfast executions show \(open.id)"
         }
         guard state.assignment.isActivated else {
@@ -34,13 +34,11 @@ extension ControllerTurn {
     }
 
     private static var mostLines: Int { 20 }
-}
 
-extension ControllerMachine {
     /// The incidents whose end people wait for, and when they are to hear of each next.
     var progressNotes: [(incident: Incident, due: Timestamp)] {
         cluster.openIncidents.filter(\.subject.isLossOfService).compactMap { incident in
-            let pause = unwell(in: incident).compactMap(\.plan.communications.updates).min()
+            let pause = cluster.unwell(in: incident).compactMap(\.plan.communications.updates).min()
             return pause.map { (incident, incident.lastProgress + $0) }
         }
     }
@@ -65,15 +63,5 @@ extension Incident {
 
     fileprivate var lastProgress: Timestamp {
         timeline.last { $0.by == nil && $0.text.hasPrefix("incident \(id): \(Self.progress)") }?.at ?? openedAt
-    }
-}
-
-extension IncidentSubject {
-    /// Whether customers may be without the application.
-    var isLossOfService: Bool {
-        switch self {
-        case .region, .verdict, .execution: true
-        case _: false
-        }
     }
 }

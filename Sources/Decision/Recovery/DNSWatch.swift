@@ -2,33 +2,33 @@ import Domain
 import Runbook
 
 // DNS between failovers: the records are compared with the committed epoch, and repaired (safety contract, 3.4).
-extension ControllerTurn {
+extension Recovery {
     mutating func watchDNS() {
-        for application in machine.applicationsByPriority {
-            guard let state = machine.cluster.applications[application], isQuiet(state) else { continue }
+        for application in cluster.applicationsByPriority {
+            guard let state = cluster.applications[application], isQuiet(state) else { continue }
             for group in state.plan.dns where state.adoptedDNS.contains(group.id) {
                 let key = DNSWatch.Key(application: application, group: group.id)
-                guard machine.dnsWatch.isDue(key, at: now.instant) else { continue }
-                orderNow(.lookAtDNS(machine.dnsTask(group, state)))
+                guard dnsWatch.isDue(key, at: now.instant) else { continue }
+                emitNow(.lookAtDNS(state.dnsTask(for: group)))
             }
         }
     }
 
     /// Repair uses the committed epoch, only while no execution moves or repairs the application.
     private func isQuiet(_ state: ApplicationState) -> Bool {
-        state.openProposal == nil && !machine.cluster.isBeingRecovered(state.plan.application)
+        state.openProposal == nil && !cluster.isBeingRecovered(state.plan.application)
     }
 
     mutating func note(_ sight: DNSSight, of task: DNSTask, isAfterRepair: Bool) {
-        guard machine.isLeader, let state = machine.cluster.applications[task.application], isQuiet(state),
+        guard isLeader, let state = cluster.applications[task.application], isQuiet(state),
             state.assignment.epoch == task.token.epoch, state.plan.dnsGroup(task.group.id) == task.group
         else { return }
         let subject = IncidentSubject.dns(task.group.id, task.application)
         let key = DNSWatch.Key(application: task.application, group: task.group.id)
         switch sight {
         case .asWanted:
-            machine.dnsWatch.noteAsWanted(key)
-            guard machine.cluster.openIncident(about: subject) != nil else { return }
+            dnsWatch.noteAsWanted(key)
+            guard cluster.openIncident(about: subject) != nil else { return }
             record(.dns(.repaired(application: task.application, group: task.group.id, epoch: task.token.epoch)))
             settle(subject, "DNS matches epoch \(task.token.epoch)")
         case .drifted(let details) where state.isHeld: noteDNSOfHeld(state, task.group.id, details)
@@ -41,11 +41,11 @@ extension ControllerTurn {
                 advice: neverActivated(state)
             )
         case .drifted(let details):
-            if isAfterRepair || !machine.dnsWatch.isExpected(key) {
+            if isAfterRepair || !dnsWatch.isExpected(key) {
                 noteDrift(task, subject, "drifted; repairing it", details)
             }
             // If a repair did not help, the next one follows at the next look, not at once.
-            if !isAfterRepair { order(.repairDNS(task)) }
+            if !isAfterRepair { emit(.repairDNS(task)) }
         case .otherTTL(let details): note(otherTTL: details, of: task, state, isAfterRepair: isAfterRepair)
         case .untouchable(let details, let mayBeAdopted):
             noteDrift(
@@ -57,7 +57,7 @@ extension ControllerTurn {
                     ? ["to have it put right: holdfast dns adopt \(task.application) \(task.group.id) --reason …"] : []
             )
         case .unseen(let reason):
-            guard machine.dnsWatch.noteLostAnswer(key) else { return }
+            guard dnsWatch.noteLostAnswer(key) else { return }
             let title = "\(task.application): DNS \(task.group.id) cannot be read or repaired"
             raiseOnce(subject, title, details: [reason])
         }
@@ -75,9 +75,9 @@ extension ControllerTurn {
         if isAfterRepair {
             noteDrift(task, subject, what, details, advice: ["set a TTL in the plan that the name server accepts"])
         } else if !state.isHeld, mayBeRepaired(state),
-            !machine.cluster.hasTold(title(task, what), about: subject)
+            !cluster.hasTold(title(task, what), about: subject)
         {
-            order(.repairDNS(task))
+            emit(.repairDNS(task))
         }
     }
 
@@ -95,7 +95,7 @@ extension ControllerTurn {
         let (application, assignment) = (state.plan.application, state.assignment)
         // A database that the move has fenced can be promoted again only when it has followed another.
         let elsewhere = state.plan.targets(from: assignment.region).first {
-            machine.databasesWithoutSource(in: $0, state).isEmpty
+            databasesWithoutSource(in: $0, state).isEmpty
         }
         return [
             "epoch \(assignment.epoch) in \(assignment.region) was never activated: /active answers 503, DNS is not changed",
@@ -111,7 +111,7 @@ extension ControllerTurn {
         advice: [String] = []
     ) {
         let title = title(task, what)
-        guard !machine.cluster.hasTold(title, about: subject) else { return }
+        guard !cluster.hasTold(title, about: subject) else { return }
         record(.dns(.drifted(application: task.application, group: task.group.id, details: details)))
         raise(subject, title, details: details + advice)
     }
@@ -121,7 +121,7 @@ extension ControllerTurn {
     mutating func forgetDNS(of older: Plan, replacedBy plan: Plan) {
         let application = plan.application
         for group in plan.dns where older.dnsGroup(group.id).map({ $0 != group }) ?? false {
-            machine.dnsWatch.noteDeclared(DNSWatch.Key(application: application, group: group.id))
+            dnsWatch.noteDeclared(DNSWatch.Key(application: application, group: group.id))
         }
         for group in older.dns.map(\.id) where plan.dnsGroup(group) == nil {
             for subject in [IncidentSubject.dns(group, application), .dnsNeighbours(group, application)] {
@@ -140,15 +140,15 @@ extension ControllerTurn {
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        guard let state = machine.cluster.applications[application] else {
+        guard let state = cluster.applications[application] else {
             return answer(request, .usage, "there is no plan for \(application): holdfast plan apply FILE")
         }
         guard let group = state.plan.dnsGroup(group) else {
             return answer(request, .usage, "the plan of \(application) has no DNS group \(group)")
         }
-        let isAwaited = machine.cluster.openRecovery(of: application)?.state.awaitsChange(of: group.id) ?? false
+        let isAwaited = cluster.openRecovery(of: application)?.state.awaitsChange(of: group.id) ?? false
         guard isQuiet(state) || isAwaited else {
-            let execution = machine.cluster.openRecovery(of: application)?.state.header.id
+            let execution = cluster.openRecovery(of: application)?.state.header.id
             let move = execution.map { "; \($0) is open: wait for its end, or abort it" } ?? ""
             return answer(
                 request,
@@ -156,12 +156,12 @@ extension ControllerTurn {
                 "\(application) is being moved; adopt the records when that has ended\(move)"
             )
         }
-        if let hold = machine.hold(on: state) { return answer(request, .refused, hold) }
+        if let hold = state.hold { return answer(request, .refused, hold) }
         guard mayBeRepaired(state) || isAwaited else {
             return answer(request, .refused, neverActivated(state).joined(separator: "; "))
         }
-        let adoption = DNSAdoption(task: machine.dnsTask(group, state), override: override, reason: reason)
-        order(.adoptDNS(request, by: name, adoption))
+        let adoption = DNSAdoption(task: state.dnsTask(for: group), override: override, reason: reason)
+        emit(.adoptDNS(request, by: name, adoption))
     }
 
     mutating func finish(
@@ -171,7 +171,7 @@ extension ControllerTurn {
         failure: String?
     ) {
         if let failure { return answer(request, .refused, failure) }
-        guard machine.isLeader else {
+        guard isLeader else {
             return answer(
                 request,
                 .noQuorumOrLeader,
@@ -190,13 +190,13 @@ extension ControllerTurn {
                 )
             )
         )
-        let open = machine.cluster.openRecovery(of: task.application)?.state
+        let open = cluster.openRecovery(of: task.application)?.state
         let step = open?.stepAwaitingChange(of: task.group.id)
         let next = open.flatMap { open in
             step.map { "; next: holdfast executions retry \(open.header.id) \($0) --reason …" }
         }
         let message = "DNS \(task.group.id) of \(task.application) is adopted under epoch \(task.token.epoch)"
-        let staying = machine.cluster.applications[task.application].map(machine.recordsThatStay) ?? []
+        let staying = cluster.applications[task.application].map(watch.recordsThatStay) ?? []
         answer(request, .done, ([message + (next ?? "")] + staying).joined(separator: "\n"))
     }
 }
@@ -217,19 +217,6 @@ extension ExecutionState {
     }
 
     fileprivate func awaitsChange(of group: DNSGroupID) -> Bool { stepAwaitingChange(of: group) != nil }
-}
-
-extension ControllerMachine {
-    /// The records of a group as the committed epoch requires them.
-    func dnsTask(_ group: DNSGroup, _ state: ApplicationState) -> DNSTask {
-        let assignment = state.assignment
-        let token = DNSToken(
-            application: state.plan.application,
-            epoch: assignment.epoch,
-            region: assignment.region
-        )
-        return DNSTask(application: state.plan.application, group: group, token: token)
-    }
 }
 
 /// When each group of records was last looked at, and where an answer was lost.
@@ -273,4 +260,17 @@ struct DNSWatch: Sendable {
 
     /// Often enough to see a stray edit before most caches do, and a trifle for the name server.
     private static let interval = Duration.seconds(10)
+}
+
+/// How a group of records stands against the committed epoch.
+package enum DNSSight: Hashable, Sendable {
+    case asWanted
+    /// They differ, and may be repaired under the committed epoch.
+    case drifted([String])
+    /// They are correct except for the TTL.
+    case otherTTL([String])
+    /// It may not be touched: a token is missing, foreign or not older.
+    case untouchable([String], mayBeAdopted: Bool)
+    /// The primary could not be asked.
+    case unseen(String)
 }

@@ -3,7 +3,7 @@ import Runbook
 
 // Drills that move the application: a planned switchover and a failback that Holdfast orders by itself. They pass the same gates, votes
 // and fences as those of people, and override nothing (safety contract, 3.1 and 3.2; failure F14).
-extension ControllerTurn {
+extension Recovery {
     // MARK: Away
 
     /// - Returns: whether it has begun; if not, what denies it may end at any time.
@@ -12,7 +12,7 @@ extension ControllerTurn {
         let intent = Intent(application: state.plan.application, cause: .switchover(order))
         let (target, denials) = judge(intent, state)
         guard let target, denials.isEmpty else {
-            isRecoveryWanted = true
+            lookAgain()
             return false
         }
         _ = begin(intent, moveTo: target)
@@ -35,8 +35,8 @@ extension ControllerTurn {
     }
 
     mutating func reviewTrips() {
-        for state in machine.cluster.applications.values where state.trip != nil {
-            if let open = machine.cluster.openRecovery(of: state.plan.application) {
+        for state in cluster.applications.values where state.trip != nil {
+            if let open = cluster.openRecovery(of: state.plan.application) {
                 reviewPreparation(open, of: state)
             } else {
                 reviewTrip(of: state)
@@ -48,10 +48,10 @@ extension ControllerTurn {
     private mutating func reviewPreparation(_ open: Execution, of state: ApplicationState) {
         let header = open.state.header
         guard let cause = header.preparing, cause.drill != nil, !open.state.isAborting else { return }
-        isRecoveryWanted = true
+        lookAgain()
         let intent = Intent(application: header.application, cause: cause, target: header.target, preparation: open.id)
         let denials = judge(intent, state).denials.map(\.description)
-        guard !denials.isEmpty, hasHeardEverybody(state.plan.detection) else { return }
+        guard !denials.isEmpty, member.hasHeardEverybody(state.plan.detection) else { return }
         advance(open.id, .abortRequested(by: nil, reason: "denied: \(denials.joined(separator: "; "))"))
     }
 
@@ -71,7 +71,7 @@ extension ControllerTurn {
             _ = begin(intent, moveTo: home)
             return
         }
-        isRecoveryWanted = true
+        lookAgain()
         guard now.wall >= due + Self.patience, !denials.contains(where: { $0.gate == .freeze }),
             let execution = state.drills[trip.drill]?.last?.execution
         else { return }
@@ -89,7 +89,7 @@ extension ControllerTurn {
 
     /// What still comes in the drill that an execution is part of.
     func rest(ofDrillAfter execution: ExecutionHeader) -> [String] {
-        guard execution.movingDrill != nil, let state = machine.cluster.applications[execution.application],
+        guard execution.movingDrill != nil, let state = cluster.applications[execution.application],
             let home = state.plan.home, let due = state.tripEndsAt
         else { return [] }
         return ["it moves back to \(home) \(due <= now.wall ? "as soon as all is well there" : "at \(due.text)")"]
@@ -102,13 +102,13 @@ extension ControllerTurn {
     ///   - reason: what that was.
     mutating func tellOfEndedTrip(of before: ApplicationState, because reason: String) {
         let application = before.plan.application
-        guard let drill = before.trip?.drill, machine.cluster.applications[application]?.trip == nil else { return }
-        tellOfCutShort(drill, of: application, because: reason, to: channels(for: application))
+        guard let drill = before.trip?.drill, cluster.applications[application]?.trip == nil else { return }
+        tellOfCutShort(drill, of: application, because: reason, to: people.channels(for: application))
     }
 
     /// The application is home again: the trouble of earlier drills is over.
     mutating func settleDrill(endedBy execution: ExecutionHeader) {
-        guard let drill = execution.movingDrill, machine.cluster.applications[execution.application]?.trip == nil else {
+        guard let drill = execution.movingDrill, cluster.applications[execution.application]?.trip == nil else {
             return
         }
         settle(.drill(drill, execution.application), "\(execution.id) has succeeded")
@@ -117,32 +117,32 @@ extension ControllerTurn {
     // MARK: Approval
 
     /// Asks a day before a drill may begin, and takes the question back when that time is over.
-    mutating func reviewApprovals(of planned: [ControllerMachine.PlannedDrill]) {
+    mutating func reviewApprovals(of planned: [Recovery.PlannedDrill]) {
         let wanted = planned.filter {
-            machine.cluster.applications[$0.application]?.trip?.drill != $0.drill.id && $0.isToBeApproved(at: now.wall)
+            cluster.applications[$0.application]?.trip?.drill != $0.drill.id && $0.isToBeApproved(at: now.wall)
         }
-        let asked = machine.cluster.questions.values.filter(\.isAboutDrill).sorted { $0.question.id < $1.question.id }
+        let asked = cluster.questions.values.filter(\.isAboutDrill).sorted { $0.question.id < $1.question.id }
         for question in asked {
             let drill = wanted.first { question.isAbout($0) }
             guard drill?.opening(at: question.askedAt).map({ $0.upperBound < now.wall }) ?? true else { continue }
             let reason = "the drill is not due any more, or its time has passed"
             record(.question(.withdrawn(question: question.question.id, reason: reason)))
         }
-        for drill in wanted where !machine.cluster.questions.values.contains(where: { $0.isAbout(drill) }) {
+        for drill in wanted where !cluster.questions.values.contains(where: { $0.isAbout(drill) }) {
             ask(about: drill)
         }
     }
 
     /// People are told, and not woken. While something is wrong, they have more important things to read.
-    private mutating func ask(about planned: ControllerMachine.PlannedDrill) {
+    private mutating func ask(about planned: Recovery.PlannedDrill) {
         let (application, drill) = (planned.application, planned.drill.id)
-        guard let state = machine.cluster.applications[application], let opening = planned.opening(at: now.wall),
-            machine.obstacles(toDrilling: state, at: now).isEmpty
+        guard let state = cluster.applications[application], let opening = planned.opening(at: now.wall),
+            denials(ofDrilling: state, at: now).isEmpty
         else { return }
         let isMove = state.plan.movingScenario(of: drill) != nil
         let what = isMove ? "move \(application) to another region and back" : "run \(planned.drill.scenario)"
         let question = Question(
-            id: QuestionID("Q-\(machine.cluster.questionCount + 1)"),
+            id: QuestionID("Q-\(cluster.questionCount + 1)"),
             application: application,
             subject: .drill(drill),
             text: "drill \(drill): \(what), from \(opening.lowerBound.text) on?",
@@ -155,7 +155,7 @@ extension ControllerTurn {
             nil,
             "Drill: \(application): \(question.text)",
             ["answer with: holdfast approve \(question.id), or: holdfast reject \(question.id)"],
-            to: channels(for: application)
+            to: people.channels(for: application)
         )
     }
 }
@@ -173,28 +173,23 @@ extension ApplicationState {
     }
 }
 
-extension ExecutionHeader {
-    /// The first line of a message about it.
-    func headline(_ text: String) -> String { movingDrill == nil ? text : "Drill: \(text)" }
-}
-
 // When time alone changes something about these drills, and what people see of them.
-extension ControllerMachine {
+extension Recovery {
     /// How long before a drill people are asked.
     static var noticeOfDrills: Duration { .day }
 
     var tripDues: [Timestamp] { cluster.applications.values.compactMap(\.tripEndsAt) }
 
     /// Everything that keeps it from beginning, but for its time.
-    func obstacles(to planned: PlannedDrill, _ state: ApplicationState, at now: Moment) -> [String] {
-        let obstacles = obstacles(toDrilling: state, at: now)
-        guard obstacles.isEmpty, isLeader, state.plan.movingScenario(of: planned.drill.id) != nil else {
-            return obstacles
+    func denials(of planned: PlannedDrill, _ state: ApplicationState, at now: Moment) -> [String] {
+        let denials = denials(ofDrilling: state, at: now)
+        guard denials.isEmpty, isLeader, state.plan.movingScenario(of: planned.drill.id) != nil else {
+            return denials
         }
         let order = OperatorOrder(by: "", reason: "", drill: planned.drill.id)
-        let intent = ControllerTurn.Intent(application: planned.application, cause: .switchover(order))
+        let intent = Intent(application: planned.application, cause: .switchover(order))
         let question = cluster.questions.values.first { $0.isAbout(planned) }
-        return ControllerTurn(self, at: now).judge(intent, state).denials.map(\.description)
+        return judge(intent, state).denials.map(\.description)
             + (question.map { ["no one has agreed yet: holdfast approve \($0.question.id)"] } ?? [])
     }
 }
@@ -204,23 +199,23 @@ extension AskedQuestion {
         if case .drill = question.subject { true } else { false }
     }
 
-    fileprivate func isAbout(_ planned: ControllerMachine.PlannedDrill) -> Bool {
+    fileprivate func isAbout(_ planned: Recovery.PlannedDrill) -> Bool {
         question.application == planned.application && question.subject == .drill(planned.drill.id)
     }
 }
 
-extension ControllerMachine.PlannedDrill {
+extension Recovery.PlannedDrill {
     /// Whether people should be asked, or have been and have not answered.
     fileprivate func isToBeApproved(at now: Timestamp) -> Bool {
         guard asksPeople, !isApproved(at: now), let opening = opening(at: now) else { return false }
-        return opening.lowerBound <= now + ControllerMachine.noticeOfDrills
+        return opening.lowerBound <= now + Recovery.noticeOfDrills
     }
 
     /// When its calendar opens or closes, and when people are asked.
     func calendarDues(at now: Timestamp, after last: Timestamp?) -> [Timestamp] {
         guard drill.hasCalendar || asksPeople, let opening = opening(at: now, after: last) else { return [] }
         return [
-            opening.lowerBound, opening.lowerBound + (.zero - ControllerMachine.noticeOfDrills),
+            opening.lowerBound, opening.lowerBound + (.zero - Recovery.noticeOfDrills),
             opening.upperBound + .milliseconds(1),
         ]
     }

@@ -4,32 +4,32 @@ import Runbook
 
 // Drills: runbooks are tried while all is well, and every real recovery goes before them (safety contract, 3.2;
 // failure F14).
-extension ControllerTurn {
+extension Recovery {
     mutating func reviewDrills() {
-        for execution in machine.cluster.openExecutions where execution.state.header.kind == .drill {
+        for execution in cluster.openExecutions where execution.state.header.kind == .drill {
             let application = execution.state.header.application
-            guard let state = machine.cluster.applications[application],
-                let trouble = machine.trouble(of: state, at: now)
+            guard let state = cluster.applications[application],
+                let trouble = trouble(of: state, at: now)
             else { continue }
             endDrill(of: application, because: trouble)
         }
         reviewTrips()
-        let planned = machine.plannedDrills
+        let planned = plannedDrills
         for drill in planned where drill.overdueAt <= now.wall { pageAboutOverdue(drill) }
         // A question about a drill is a record that earlier versions cannot read.
-        if machine.olderMember == nil { reviewApprovals(of: planned) }
+        if member.olderMember == nil { reviewApprovals(of: planned) }
         beginDue(among: planned)
     }
 
     // MARK: Beginning
 
     /// No more than one at a time: the next one keeps its distance.
-    private mutating func beginDue(among planned: [ControllerMachine.PlannedDrill]) {
+    private mutating func beginDue(among planned: [Recovery.PlannedDrill]) {
         let last = planned.lastBeginning
         let due = planned.filter { $0.isDue(at: now.wall, after: last) }.sorted { $0.dueAt < $1.dueAt }
         for next in due {
-            guard let state = machine.cluster.applications[next.application],
-                machine.obstacles(toDrilling: state, at: now).isEmpty
+            guard let state = cluster.applications[next.application],
+                denials(ofDrilling: state, at: now).isEmpty
             else { continue }
             if state.plan.movingScenario(of: next.drill.id) == nil {
                 begin(next.drill, of: state, order: nil)
@@ -63,16 +63,16 @@ extension ControllerTurn {
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        guard let state = machine.cluster.applications[application] else {
+        guard let state = cluster.applications[application] else {
             return answer(request, .usage, "there is no plan for \(application)")
         }
         guard let drill = state.plan.drill(id) else {
             let message = "the plan of \(application) has no drill \(id): see holdfast drill list"
             return answer(request, .usage, message)
         }
-        let obstacles = machine.obstacles(toDrilling: state, at: now)
-        guard obstacles.isEmpty else {
-            let reasons = obstacles.joined(separator: "; ")
+        let denials = denials(ofDrilling: state, at: now)
+        guard denials.isEmpty else {
+            let reasons = denials.joined(separator: "; ")
             return answer(request, .refused, "a drill runs only while all is well with \(application): \(reasons)")
         }
         guard state.plan.movingScenario(of: id) == nil else {
@@ -80,7 +80,7 @@ extension ControllerTurn {
             return move(order, of: id, for: request, by: name)
         }
         let order = OperatorOrder(by: name, reason: reason)
-        guard let begun = begin(drill, of: state, order: order), let execution = machine.cluster.executions[begun]
+        guard let begun = begin(drill, of: state, order: order), let execution = cluster.executions[begun]
         else {
             return answer(request, .refused, "the plan does not have the scenario \(drill.scenario)")
         }
@@ -92,9 +92,9 @@ extension ControllerTurn {
 
     /// Ends the drill that is open, if there is one, and waits for no answer of what it has under way.
     mutating func endDrill(of application: ApplicationID, because reason: String) {
-        guard let drill = machine.cluster.openDrill(of: application) else { return }
+        guard let drill = cluster.openDrill(of: application) else { return }
         advance(drill.id, .preempted(reason: reason))
-        machine.hooks.forget(drill.id)
+        hooks.forget(drill.id)
     }
 
     /// A drill that was cut short proves nothing. Only people who have heard of it are told.
@@ -115,14 +115,14 @@ extension ControllerTurn {
     /// Where people were asked before it began, or read messages of its steps.
     private func channelsTold(ofDrill execution: Execution) -> [Channel] {
         let header = execution.state.header
-        guard let plan = machine.cluster.applications[header.application]?.plan else { return [] }
+        guard let plan = cluster.applications[header.application]?.plan else { return [] }
         let wasAsked = header.order == nil && header.drill.flatMap(plan.drill)?.approval == true
         let steps = execution.state.steps.filter { $0.attempt > 0 && $0.step.action.controllerStep == .notify }
         let names = steps.compactMap { $0.step.action.with["channel"]?.scalarText }
         let readers = plan.communications.channels.filter {
             names.contains($0.id.rawValue) && !plan.communications.isForCustomers($0)
         }
-        return ((wasAsked ? channels(for: header.application) : []) + readers).unique
+        return ((wasAsked ? people.channels(for: header.application) : []) + readers).unique
     }
 
     mutating func tellOfCutShort(
@@ -138,11 +138,11 @@ extension ControllerTurn {
     // MARK: Overdue
 
     /// Paged once, and not at all if the drill has failed: people know of that already.
-    private mutating func pageAboutOverdue(_ planned: ControllerMachine.PlannedDrill) {
+    private mutating func pageAboutOverdue(_ planned: Recovery.PlannedDrill) {
         let subject = IncidentSubject.drill(planned.drill.id, planned.application)
-        guard machine.cluster.openIncident(about: subject) == nil,
-            machine.cluster.openDrill(of: planned.application)?.state.header.drill != planned.drill.id,
-            let state = machine.cluster.applications[planned.application], state.trip?.drill != planned.drill.id
+        guard cluster.openIncident(about: subject) == nil,
+            cluster.openDrill(of: planned.application)?.state.header.drill != planned.drill.id,
+            let state = cluster.applications[planned.application], state.trip?.drill != planned.drill.id
         else { return }
         let since =
             planned.history.succeededAt.map { "the last one succeeded at \($0.text)" } ?? "it has never succeeded"
@@ -150,14 +150,14 @@ extension ControllerTurn {
             subject,
             "\(planned.application): drill \(planned.drill.id) is overdue",
             details: ["\(since), and the plan asks for one every \(planned.drill.every.text)"]
-                + machine.obstacles(toDrilling: state, at: now).map { "it cannot start: \($0)" }
+                + denials(ofDrilling: state, at: now).map { "it cannot start: \($0)" }
         )
     }
 
     /// A plan that no longer asks for a drill ends what is open about it.
     mutating func forgetDrills(of older: Plan, replacedBy plan: Plan) {
         for drill in older.drills where plan.drill(drill.id) == nil {
-            if machine.cluster.openDrill(of: plan.application)?.state.header.drill == drill.id {
+            if cluster.openDrill(of: plan.application)?.state.header.drill == drill.id {
                 endDrill(of: plan.application, because: "the plan has no such drill any more")
             }
             settle(.drill(drill.id, plan.application), "the plan has no such drill any more")
@@ -166,7 +166,7 @@ extension ControllerTurn {
 }
 
 // Drills: when they are due, and what keeps one from beginning (safety contract, 3.2; failure F14).
-extension ControllerMachine {
+extension Recovery {
     /// A drill of one application, with what the journal tells of it.
     struct PlannedDrill {
         var application: ApplicationID
@@ -237,7 +237,7 @@ extension ControllerMachine {
 
     /// The reason to end a running drill; `nil` while nothing is wrong.
     func trouble(of state: ApplicationState, at now: Moment) -> String? {
-        if let hold = hold(on: state) { return hold }
+        if let hold = state.hold { return hold }
         if let freeze = cluster.freeze(of: state.plan.application, at: now.wall) {
             return "frozen by \(freeze.by): \(freeze.reason)"
         }
@@ -247,7 +247,7 @@ extension ControllerMachine {
     }
 
     /// Everything that keeps a drill from beginning now; empty while all is well with the application.
-    func obstacles(toDrilling state: ApplicationState, at now: Moment) -> [String] {
+    func denials(ofDrilling state: ApplicationState, at now: Moment) -> [String] {
         if let trouble = trouble(of: state, at: now) { return [trouble] }
         let application = state.plan.application
         let trip = state.trip.map { "the drill \($0.drill) has not ended" }
@@ -261,9 +261,9 @@ extension ControllerMachine {
 
     /// Why a region is not surely healthy: the drill may need any that serves, and so may a recovery in a moment.
     private func doubt(about region: RegionID, _ state: ApplicationState) -> String? {
-        switch commonVerdict(on: region, of: state) {
+        switch watch.commonVerdict(on: region, of: state) {
         case .agreed(.healthy):
-            let judge = verdicts.judges[JudgedPair(application: state.plan.application, region: region)]
+            let judge = watch.verdicts.judges[JudgedPair(application: state.plan.application, region: region)]
             return judge?.suspected(by: state.plan.detection).map { "\(region) may be \($0.verdict.rawValue)" }
         case .agreed(let verdict): return "\(region) is \(verdict.rawValue)"
         case .split: return "the controllers do not agree on \(region)"
@@ -285,7 +285,7 @@ extension ControllerMachine {
                     succeededAt: planned.history.succeededAt,
                     dueAt: planned.shownDueAt(at: now.wall),
                     isOverdue: planned.overdueAt <= now.wall,
-                    obstacles: obstacles(to: planned, state, at: now),
+                    obstacles: denials(of: planned, state, at: now),
                     away: state.trip.flatMap { trip in
                         trip.drill == planned.drill.id && state.assignment.region != state.plan.home
                             ? state.assignment.region : nil
@@ -296,7 +296,7 @@ extension ControllerMachine {
     }
 }
 
-extension [ControllerMachine.PlannedDrill] {
+extension [Recovery.PlannedDrill] {
     var lastBeginning: Timestamp? { compactMap(\.history.last?.beganAt).max() }
 }
 

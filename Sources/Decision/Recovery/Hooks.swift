@@ -2,7 +2,7 @@ import Domain
 import Runbook
 
 // Hooks as steps: choosing an agent, and finding out what became of an order.
-extension ControllerTurn {
+extension Recovery {
     mutating func performHook(_ order: StepOrder) {
         guard let hook = hookOrder(order, purpose: .run) else {
             return refuse(order, "the step does not name all that it takes to run it")
@@ -14,8 +14,8 @@ extension ControllerTurn {
                 ?? "no agent of \(region) that has the hook \(hook.hook) is connected"
             return end(order.key, .failed(reason: absence))
         }
-        machine.hooks.gave(hook, to: agent)
-        self.order(.send(.hookOrder(hook), to: agent))
+        hooks.gave(hook, to: agent)
+        emit(.send(.hookOrder(hook), to: agent))
     }
 
     /// Only the agent that received the order knows its outcome: the journal names that agent.
@@ -24,26 +24,26 @@ extension ControllerTurn {
             return refuse(order, "the step does not name all that it takes to run it")
         }
         guard let agent = order.agent else { return finish(order.key, .notDone) }
-        machine.hooks.inspections[order.key] = HookDesk.Inspection(
+        hooks.inspections[order.key] = HookDesk.Inspection(
             order: order,
             agent: agent,
             deadline: now.instant + Self.inspectionPatience
         )
-        if machine.agents[agent]?.isConnected == true { self.order(.send(.hookOrder(hook), to: agent)) }
+        if watch.agents[agent]?.isConnected == true { emit(.send(.hookOrder(hook), to: agent)) }
     }
 
     /// An agent whose connection was cut is back within this time. Shorter than an execution's own patience with a look, so
     /// that it hears who is gone.
     private static var inspectionPatience: Duration { .seconds(10) }
 
-    mutating func handle(_ status: HookStatus, from agent: AgentID) {
-        let kept = machine.cluster.printed[status.key.execution, default: []]
-        machine.printed.add(status, after: kept)
-        if let inspection = machine.hooks.inspections[status.key], inspection.agent == agent {
+    mutating func hear(_ status: HookStatus, from agent: AgentID) {
+        let kept = cluster.printed[status.key.execution, default: []]
+        printed.add(status, after: kept)
+        if let inspection = hooks.inspections[status.key], inspection.agent == agent {
             return conclude(inspection, with: status)
         }
-        guard machine.hooks.agent(of: status.key) == agent else { return }
-        machine.hooks.forget(status.key)
+        guard hooks.agent(of: status.key) == agent else { return }
+        hooks.forget(status.key)
         end(status.key, status.state.tryResult(on: agent))
     }
 
@@ -54,8 +54,8 @@ extension ControllerTurn {
         case .failed(let code, let summary):
             finish(key, .failed(reason: "exit code \(code) on \(agent): \(summary)"))
         case .running:
-            machine.hooks.inspections[key] = nil
-            if let hook = hookOrder(inspection.order, purpose: .run) { machine.hooks.gave(hook, to: agent) }
+            hooks.inspections[key] = nil
+            if let hook = hookOrder(inspection.order, purpose: .run) { hooks.gave(hook, to: agent) }
             advance(key.execution, .inspected(key, .stillRunning))
         case .interrupted: finish(key, .unknown(reason: interruption(of: inspection)))
         case .timedOut: finish(key, .unknown(reason: "killed at its time limit on \(agent)"))
@@ -66,29 +66,30 @@ extension ControllerTurn {
 
     private func interruption(of inspection: HookDesk.Inspection) -> String {
         let (agent, ledger) = (inspection.agent, inspection.order.ledger)
-        guard let ledger, machine.agents[agent]?.hello?.ledger != ledger else { return "interrupted on \(agent)" }
+        guard let ledger, watch.agents[agent]?.hello?.ledger != ledger else { return "interrupted on \(agent)" }
         return "\(agent) has lost its record of hooks since it received the order, so the outcome is unknown"
     }
 
     /// An agent that has come back is asked again about its orders. The questions wait for the commit, as the orders do: an agent
     /// that does not have an order yet would say that nothing was done.
     mutating func askAgainAboutHooks(of agent: AgentID) {
-        guard machine.isLeader else { return }
-        for order in machine.hooks.orders(of: agent) {
-            self.order(.send(.hookOrder(order.asking), to: agent))
+        guard isLeader else { return }
+        for order in hooks.orders(of: agent) {
+            emit(.send(.hookOrder(order.asking), to: agent))
         }
-        for (key, inspection) in machine.hooks.inspections.sorted(by: { $0.key < $1.key })
+        for (key, inspection) in hooks.inspections.sorted(by: { $0.key < $1.key })
         where inspection.agent == agent {
             guard let order = hookOrder(inspection.order, purpose: .inspect) else { continue }
-            self.order(.send(.hookOrder(order), to: agent))
-            machine.hooks.inspections[key]?.deadline = now.instant + Self.inspectionPatience
+            emit(.send(.hookOrder(order), to: agent))
+            let deadline = now.instant + Self.inspectionPatience
+            hooks.inspections[key]?.deadline = deadline
         }
     }
 
     mutating func watchHooks() {
-        for (key, inspection) in machine.hooks.inspections.sorted(by: { $0.key < $1.key })
+        for (key, inspection) in hooks.inspections.sorted(by: { $0.key < $1.key })
         where inspection.deadline <= now.instant {
-            let isConnected = machine.agents[inspection.agent]?.isConnected == true
+            let isConnected = watch.agents[inspection.agent]?.isConnected == true
             let silence = isConnected ? "does not answer" : "is not connected"
             let reason = "agent \(inspection.agent), which received the hook, \(silence): only it knows the outcome"
             finish(key, .unreachable(reason: reason))
@@ -96,7 +97,7 @@ extension ControllerTurn {
     }
 
     private mutating func finish(_ key: HookKey, _ inspection: Execution.Inspection) {
-        machine.hooks.forget(key)
+        hooks.forget(key)
         advance(key.execution, .inspected(key, inspection))
     }
 
@@ -109,7 +110,7 @@ extension ControllerTurn {
     }
 
     private func hookOrder(_ order: StepOrder, purpose: HookOrder.Purpose) -> HookOrder? {
-        guard let hook = order.action.hook, order.action.hookRegion != nil, let term = machine.term else { return nil }
+        guard let hook = order.action.hook, order.action.hookRegion != nil, let term = member.term else { return nil }
         return HookOrder(
             key: order.key,
             purpose: purpose,
@@ -118,20 +119,18 @@ extension ControllerTurn {
             epoch: order.epoch,
             hook: hook,
             parameters: order.hookEnvironment(
-                startedAt: machine.cluster.executions[order.key.execution]?.state.startedAt
+                startedAt: cluster.executions[order.key.execution]?.state.startedAt
             ),
             timeout: order.timeout,
             ledger: order.ledger
         )
     }
-}
 
-extension ControllerTurn {
     /// The agents that run hooks for the application's runbooks. An absent agent is awaited until it would count as lost.
     func hookAgents(for application: ApplicationID) -> [HookAgent] {
-        let detection = machine.cluster.applications[application]?.plan.detection ?? Detection()
+        let detection = cluster.applications[application]?.plan.detection ?? Detection()
         let patience = detection.silenceAfter + detection.confirm
-        let agents = machine.agents.values.filter {
+        let agents = watch.agents.values.filter {
             !$0.isDrained && ($0.isConnected || $0.isExpected(at: now.instant))
         }
         return agents.map { agent in

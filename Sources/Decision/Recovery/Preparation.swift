@@ -3,12 +3,12 @@ import Runbook
 
 // Planned moves: what can be prepared in the target is done before the old region is fenced, so that its failure costs no write.
 // Until then nothing is proposed, and the preparation acts under the present epoch only.
-extension ControllerTurn {
+extension Recovery {
     /// Begins the steps that a move runs before the fence.
     ///
     /// - Returns: their execution; `nil` where the move has none, and can be proposed at once.
     mutating func prepare(_ intent: Intent, moveTo target: RegionID) -> ExecutionID? {
-        guard let state = machine.cluster.applications[intent.application],
+        guard let state = cluster.applications[intent.application],
             var scenario = state.plan.movingScenario(for: intent.cause)
         else { return nil }
         scenario.runbook = state.stepsBeforeFence(for: intent.cause)
@@ -27,7 +27,7 @@ extension ControllerTurn {
     /// When all is prepared, the gates are looked at again. The end of the preparation and the proposal are one transaction.
     mutating func reviewPreparation(of state: ApplicationState) {
         let application = state.plan.application
-        guard let preparation = machine.cluster.openRecovery(of: application), preparation.state.isPrepared,
+        guard let preparation = cluster.openRecovery(of: application), preparation.state.isPrepared,
             let cause = preparation.state.header.preparing
         else { return }
         let target = preparation.state.header.target
@@ -36,12 +36,12 @@ extension ControllerTurn {
         if denials.isEmpty {
             advance(preparation.id, .gatesSeen(denial: nil))
             open(intent, to: target)
-        } else if hasHeardEverybody(state.plan.detection) {
+        } else if member.hasHeardEverybody(state.plan.detection) {
             let reasons = denials.map(\.description).joined(separator: "; ")
             advance(preparation.id, .gatesSeen(denial: "denied: \(reasons)"))
         } else {
             // What denies it may only be unheard of yet.
-            isRecoveryWanted = true
+            lookAgain()
         }
     }
 
@@ -69,8 +69,8 @@ extension ControllerTurn {
 
     /// Where the application is, and the next command, unless a failover is on its way.
     private func left(byPreparation header: ExecutionHeader) -> [String] {
-        guard let state = machine.cluster.applications[header.application], state.openProposal == nil,
-            state.assignment.epoch == header.epoch, !machine.moves.isWanted(of: header.application),
+        guard let state = cluster.applications[header.application], state.openProposal == nil,
+            state.assignment.epoch == header.epoch, !moves.isWanted(of: header.application),
             let command = header.preparing?.command(toMove: header.application, to: header.target)
         else { return [] }
         return placeDuringPreparation(header) + ["order the move again: \(command)"]

@@ -3,18 +3,13 @@ import Runbook
 
 // After a restore nothing is done for an application until a person has declared where it is active
 // (safety contract, 3.1 rule 8).
-extension ControllerTurn {
+extension Recovery {
     /// Executions that were open in the backup are not continued: it is unknown how far they got.
     mutating func endExecutionsOfEarlierLife() {
-        guard let restoration = machine.cluster.restoration else { return }
-        for execution in machine.cluster.openExecutions where execution.state.header.epoch < restoration.heldEpoch {
+        guard let restoration = cluster.restoration else { return }
+        for execution in cluster.openExecutions where execution.state.header.epoch < restoration.heldEpoch {
             advance(execution.id, .superseded(by: restoration.heldEpoch))
         }
-    }
-
-    /// Every keeper grants nothing up to the held epoch.
-    mutating func refreshHold(of application: ApplicationID) {
-        inform(keeperOf: application, .holdChanged(machine.cluster.applications[application]?.heldEpoch ?? 0))
     }
 
     // MARK: The question
@@ -26,7 +21,7 @@ extension ControllerTurn {
             return declare(state, state.assignment.region, by: "nobody", "the backup says so")
         }
         let subject = IncidentSubject.restored(application)
-        guard machine.cluster.openIncident(about: subject) == nil, let since = machine.leadsSince,
+        guard cluster.openIncident(about: subject) == nil, let since = member.leadsSince,
             since + state.plan.detection.silenceAfter <= now.instant
         else { return }
         raise(
@@ -42,7 +37,7 @@ extension ControllerTurn {
         guard let before = state.assignmentOfBackup else {
             return ["the backup does not contain it, but agents know it"]
         }
-        let claims = machine.leases.keepers[state.plan.application]?.claims(above: before.epoch) ?? []
+        let claims = watch.leases.keepers[state.plan.application]?.claims(above: before.epoch) ?? []
         let news = claims.map { "agent \($0.agent) knows of epoch \($0.epoch): it was moved after the backup" }
         return ["the backup has it in \(before.region) under epoch \(before.epoch)"] + news
     }
@@ -51,8 +46,8 @@ extension ControllerTurn {
     mutating func noteDNSOfHeld(_ state: ApplicationState, _ group: DNSGroupID, _ details: [String]) {
         let subject = IncidentSubject.restored(state.plan.application)
         let text = "DNS \(group): \(details.joined(separator: "; "))"
-        guard let incident = machine.cluster.openIncident(about: subject),
-            !machine.cluster.hasTold(text, about: subject)
+        guard let incident = cluster.openIncident(about: subject),
+            !cluster.hasTold(text, about: subject)
         else { return }
         record(.incident(.noted(id: incident.id, text: text, by: nil)))
     }
@@ -66,7 +61,7 @@ extension ControllerTurn {
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        guard let state = machine.cluster.applications[application] else {
+        guard let state = cluster.applications[application] else {
             return answer(request, .usage, "there is no plan for \(application)")
         }
         guard let planned = state.plan.region(region), planned.role != .witness else {
@@ -81,8 +76,8 @@ extension ControllerTurn {
         guard state.openProposal == nil else {
             return answer(request, .refused, "that has been declared already: see holdfast status")
         }
-        let obstacles = obstacles(toDeclaring: state)
-        guard obstacles.isEmpty else { return answer(request, .refused, obstacles.joined(separator: "; ")) }
+        let denials = denials(ofDeclaring: state)
+        guard denials.isEmpty else { return answer(request, .refused, denials.joined(separator: "; ")) }
         declare(state, region, by: name, reason)
         let wait = longestWait(of: state)
         answer(
@@ -94,7 +89,7 @@ extension ControllerTurn {
 
     /// The last grants that were left to guardians after the backup are unknown.
     private func longestWait(of state: ApplicationState) -> Duration {
-        max(machine.registration.longestTerms.longestHold, state.plan.detection.handOver.longestHold)
+        max(member.registration.longestTerms.longestHold, state.plan.detection.handOver.longestHold)
     }
 
     /// The controllers vote on the answer like on a move: a vote confirms that all grants of the controller's processes from before
@@ -120,18 +115,18 @@ extension ControllerTurn {
     }
 
     /// The reasons to refuse a declaration. Verdicts and readiness do not matter, because it moves nothing.
-    func obstacles(toDeclaring state: ApplicationState) -> [String] {
+    func denials(ofDeclaring state: ApplicationState) -> [String] {
         let application = state.plan.application
-        var obstacles: [String] = []
-        if let freeze = machine.cluster.freeze(of: application, at: now.wall) {
-            obstacles.append("frozen by \(freeze.by): \(freeze.reason); holdfast unfreeze first")
+        var denials: [String] = []
+        if let freeze = cluster.freeze(of: application, at: now.wall) {
+            denials.append("frozen by \(freeze.by): \(freeze.reason); holdfast unfreeze first")
         }
-        let claims = machine.leases.keepers[application]?.guardiansAhead ?? []
-        obstacles += claims.map { claim in
+        let claims = watch.leases.keepers[application]?.guardiansAhead ?? []
+        denials += claims.map { claim in
             "agent \(claim.agent) knows epoch \(claim.epoch), which is later than the restore: drain it if it is wrong, or "
                 + "restore again on a machine whose clock is right"
         }
-        return obstacles
+        return denials
     }
 
     mutating func noteGivenUp(declaration proposal: Proposal, _ reason: String) {
@@ -146,26 +141,12 @@ extension ControllerTurn {
     /// There is no runbook: the declared region is activated, and DNS is checked and repaired.
     mutating func commit(declaration proposal: Proposal, by voters: [ControllerID]) {
         let application = proposal.application
-        guard let state = machine.cluster.applications[application] else { return }
+        guard let state = cluster.applications[application] else { return }
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
         record(.failover(.epochActivated(application: application, epoch: proposal.epoch.next)))
         for group in state.plan.dns {
-            machine.dnsWatch.noteDeclared(DNSWatch.Key(application: application, group: group.id))
+            dnsWatch.noteDeclared(DNSWatch.Key(application: application, group: group.id))
         }
         settle(.restored(application), "\(proposal.cause.summary): active in \(proposal.target)")
-    }
-}
-
-extension ControllerMachine {
-    /// Why nothing is done for an application since a restore.
-    func hold(on state: ApplicationState) -> String? {
-        guard state.isHeld else { return nil }
-        let application = state.plan.application
-        if case .declaration? = state.openProposal?.cause {
-            return
-                "the control plane was restored: the active region is declared, but the leases from before have to end first"
-        }
-        return
-            "the control plane was restored: say where it is active (holdfast declare \(application) --active REGION)"
     }
 }

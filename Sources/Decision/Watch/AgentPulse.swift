@@ -40,6 +40,24 @@ package struct AgentPulse: Hashable, Sendable {
     /// prove nothing.
     func isHeard(within silence: Duration, at now: Instant) -> Bool { hasReported && heardAt + silence > now }
 
+    /// Whether it counts as heard until then.
+    func isWell(until end: Instant, silence: Duration) -> Bool {
+        heardAt + silence > end && awayUntil == nil
+    }
+
+    /// When time alone next changes what it says.
+    func nextChange(after silences: [Duration], from now: Instant) -> Instant? {
+        var next: Instant?
+        func note(_ due: Instant) { if due > now { next = min(next ?? due, due) } }
+        for silence in silences {
+            note(heardAt + silence)
+            note(deafUntil + silence)
+        }
+        note(heardAt + Self.forgottenAfter)
+        if let awayUntil { note(awayUntil) }
+        return next
+    }
+
     /// An expected agent that was silent for a day counts as removed.
     static let forgottenAfter = Duration.seconds(24 * 3600)
 }
@@ -58,4 +76,35 @@ extension AgentView {
     }
     func isUnheard(for silence: Duration, at now: Instant) -> Bool { pulse.isUnheard(for: silence, at: now) }
     package func isHeard(within silence: Duration, at now: Instant) -> Bool { pulse.isHeard(within: silence, at: now) }
+}
+
+/// When the latest reports of one agent process came.
+///
+/// A report may be under way for long, so its arrival tells little about when it was sent. But if it refers to the answer to an
+/// earlier report, it was sent after that one had arrived.
+struct ReportArrivals: Hashable, Sendable {
+    private struct Arrival: Hashable, Sendable {
+        var number: ReportNumber
+        var at: Instant
+    }
+
+    private var process: ProcessNumber?
+    private var arrivals: [Arrival] = []
+
+    /// A moment before the report was sent, on the clock of the asking controller; `nil` while none is known.
+    func moment(before report: AgentReport, as controller: ControllerID) -> Instant? {
+        guard report.process == process, let answered = report.leases.compactMap({ $0.held[controller] }).max() else {
+            return nil
+        }
+        return arrivals.last { $0.number == answered }?.at
+    }
+
+    mutating func note(_ report: AgentReport, at now: Instant) {
+        if report.process != process { (process, arrivals) = (report.process, []) }
+        arrivals.append(Arrival(number: report.number, at: now))
+        if arrivals.count > Self.most { arrivals.removeFirst() }
+    }
+
+    /// A lease lasts for a few reports only.
+    private static let most = 64
 }

@@ -36,6 +36,15 @@ struct KnownAgents: Sendable {
         }
     }
 
+    /// When time alone changes what is known of those that may not count as heard until `end`.
+    func dues(after silences: Set<Duration>, from now: Instant, until end: Instant) -> [Instant] {
+        let (known, shortest, silences) = (values, silences.min() ?? .zero, Array(silences))
+        return known.indices.compactMap { index in
+            let pulse = known[index].pulse
+            return pulse.isWell(until: end, silence: shortest) ? nil : pulse.nextChange(after: silences, from: now)
+        } + [observers.dueAt]
+    }
+
     /// Results under plans before this one prove nothing.
     mutating func forgetChecks(of application: ApplicationID, before assignment: UInt64) {
         views.changeAll { _, view in view.forgetChecks(of: application, before: assignment) }
@@ -46,8 +55,6 @@ struct KnownAgents: Sendable {
             views.change(agent) { $0.pulse.observerSince = $0.pulse.isObserver ? nil : now }
         }
     }
-
-    var observersDueAt: Instant { observers.dueAt }
 
     /// How often the agent has to look at other regions: every so many times.
     func outsideTurns(of agent: AgentView) -> Int { agent.pulse.isObserver ? 1 : observers.turns(in: agent.region) }
@@ -90,90 +97,90 @@ private struct HookOwners: Sendable {
 }
 
 // Their connections, their reports and the answers to them.
-extension ControllerTurn {
+extension Watch {
     mutating func connect(_ agent: AgentID, of region: RegionID) {
-        if machine.agents[agent]?.region != region {
-            machine.agents.add(machine.newView(of: agent, in: region, waitingSince: now.instant))
+        if agents[agent]?.region != region {
+            agents.add(newView(of: agent, in: region, waitingSince: now.instant))
         }
-        machine.agents.changeConnection(agent) { $0.isConnected = true }
+        agents.changeConnection(agent) { $0.isConnected = true }
     }
 
     /// Thousands may come at once: the transactions of other decisions must not wait behind one for each of them.
     mutating func enrolNewcomers() {
         // What else is decided has the transaction for itself.
-        guard outcome.records.isEmpty else { return }
-        for agent in machine.agents.all(where: \.isNewcomer).prefix(Self.mostEnrolledAtOnce) {
+        guard member.outcome.records.isEmpty else { return }
+        for agent in agents.all(where: \.isNewcomer).prefix(Self.mostEnrolledAtOnce) {
             record(.agent(.enrolled(agent: agent.id, region: agent.region)))
-            machine.agents.change(agent.id) { $0.isEnrolled = true }
+            agents.change(agent.id) { $0.isEnrolled = true }
         }
     }
 
     /// So that what else is decided soon has its turn.
     private static var mostEnrolledAtOnce: Int { 50 }
 
-    mutating func handle(_ message: AgentMessage, from agent: AgentID, of region: RegionID) {
-        guard machine.agents[agent]?.region == region else { return }
+    mutating func hear(_ message: AgentMessage, from agent: AgentID, of region: RegionID) -> [Finding] {
+        guard agents[agent]?.region == region else { return [] }
         switch message {
         case .hello(let hello):
             var isDouble = false
-            machine.agents.changeConnection(agent) { isDouble = $0.take(hello, at: now.instant) }
-            if isDouble { pageAboutDouble(of: agent) }
-            noteWrittenDatabases(of: agent)
-            askAgainAboutHooks(of: agent)
-            // It may be the one that a step waits for.
-            for execution in machine.cluster.openExecutions { advance(execution.id, .woke) }
-        case .report(let report): handle(report, from: agent)
-        case .hookOutput(let output):
-            machine.printed.add(output, after: machine.cluster.printed[output.key.execution, default: []])
-        case .hookStatus(let status): handle(status, from: agent)
+            agents.changeConnection(agent) { isDouble = $0.take(hello, at: member.now.instant) }
+            return (isDouble ? [.twoHosts(agent)] : []) + noteWrittenDatabases(of: agent) + [.agentGreeted(agent)]
+        case .report(let report): return take(report, from: agent)
+        case .hookOutput(let output): return [.hookPrinted(output)]
+        case .hookStatus(let status): return [.hookAnswered(status, from: agent)]
         case .bye(let farewell):
             let end = now.instant + min(farewell.backWithin, Self.longestAbsence)
-            machine.agents.change(agent) { $0.awayUntil = end }
+            agents.change(agent) { $0.awayUntil = end }
+            return []
         }
     }
 
     /// A stop for an upgrade takes less; for more, the agent is drained.
     private static var longestAbsence: Duration { .seconds(300) }
 
-    private mutating func handle(_ report: AgentReport, from agent: AgentID) {
-        let applications = machine.cluster.applications
-        let silence = machine.rest?.shortestSilence ?? .zero
-        let told = machine.agents.change(agent) { view in
+    private mutating func take(_ report: AgentReport, from agent: AgentID) -> [Finding] {
+        let applications = cluster.applications
+        let (silence, now) = (verdicts.shortestSilence, now)
+        let told = agents.change(agent) { view in
             let (older, wasMissed) = (view.report, view.isMissed(after: silence, at: now.instant))
-            let isNews = view.take(report, as: machine.settings.id, at: now.instant) { check in
+            let isNews = view.take(report, as: member.settings.id, at: now.instant) { check in
                 applications.index(of: check.application).map { applications.values[$0].plan.isFresh(check) } ?? false
             }
-            return (older: older, endsRest: isNews || wasMissed || !report.claimsTheSame(as: older))
+            return (older: older, isNews: isNews || wasMissed || !report.claimsTheSame(as: older))
         }
-        guard let told, let view = machine.agents[agent] else { return }
-        if told.endsRest { machine.endRest() }
-        pageAboutOpenFences(of: view, before: told.older)
-        if told.older == nil { noteFirstReport(of: view) }
+        guard let told, let view = agents[agent] else { return [] }
+        if told.isNews { lookAgain() }
         let leases = Set(report.leases.map(\.application)).sorted().compactMap { answer(report, of: view, for: $0) }
         let ack = ReportAck(
             process: report.process,
             number: report.number,
-            reportEvery: machine.reportEvery,
+            reportEvery: reportEvery,
             leases: leases,
-            outsideTurns: machine.agents.outsideTurns(of: view)
+            outsideTurns: agents.outsideTurns(of: view)
         )
-        orderNow(.send(.ack(ack), to: agent))
+        emitNow(.send(.ack(ack), to: agent))
         let isNews = told.older?.assignmentVersion != report.assignmentVersion
         let isCut = isNews && view.mayHaveMoreChecks(than: report)
-        let isOld = report.assignmentVersion != machine.assignmentVersion
-        if isCut || isOld && !machine.mayGetChecksOfOthers(view, at: now.instant) { assignChecks(to: view) }
+        let isOld = report.assignmentVersion != assignmentVersion
+        if isCut || isOld && !mayGetChecksOfOthers(view, at: now.instant) { assignChecks(to: view) }
+        return (report.host.fencesFoundOpen.isEmpty ? [] : [.fencesFoundOpen(agent, before: told.older)])
+            + (told.older == nil ? [.firstReport(agent)] : [])
     }
 
     /// The leader knows plans whose commit is under way. If the commit fails, results of the new checks would count for the old plan.
     /// So only checks of stored plans are assigned.
     private mutating func assignChecks(to agent: AgentView) {
-        let effect = ControllerMachine.Effect.send(.assignment(machine.assignment(for: agent)), to: agent.id)
-        if machine.isLeader { order(effect) } else { orderNow(effect) }
+        let effect = ControllerEffect.send(.assignment(assignment(for: agent)), to: agent.id)
+        if isLeader { emit(effect) } else { emitNow(effect) }
     }
-
 }
 
 extension AgentView {
+    /// Whether any report of this agent is news, because it was missing or away. To be asked before the report is taken.
+    fileprivate func isMissed(after silence: Duration, at now: Instant) -> Bool {
+        !hasReported || awayUntil != nil || heardAt + silence <= now
+    }
+
     /// Whether an older controller may have assigned only as many checks as it knows.
     fileprivate func mayHaveMoreChecks(than report: AgentReport) -> Bool {
         report.checks.count == AgentReport.guaranteedChecks && (hello?.mostChecks ?? 0) > report.checks.count
@@ -186,19 +193,64 @@ extension AgentView {
     }
 }
 
-extension ControllerMachine {
+extension Watch {
     /// Whether agents of the region are connected that are not enrolled yet.
     func hasNewcomers(in region: RegionID) -> Bool { !agents.all { $0.isNewcomer && $0.region == region }.isEmpty }
 
     /// An agent of which nothing has been heard, and whose results count from the present plans on.
     func newView(of agent: AgentID, in region: RegionID, waitingSince now: Instant) -> AgentView {
         var view = AgentView(id: agent, region: region, waitingSince: now)
-        view.returnsBy = startedAt + AgentHello.longestReturn
+        view.returnsBy = member.startedAt + AgentHello.longestReturn
         view.isEnrolled = cluster.agents[agent]?.region == region
         view.isDrained = view.isEnrolled && cluster.agents[agent]?.isDrained == true
         for (application, state) in cluster.applications {
             view.forgetChecks(of: application, before: cluster.assignmentVersion(at: state.planPosition))
         }
         return view
+    }
+}
+
+extension AgentReport {
+    /// A guardian that knows a later epoch may prevent grants, and one that has no grant to spare causes a page.
+    fileprivate func claimsTheSame(as older: AgentReport?) -> Bool {
+        guard let older, leases.count == older.leases.count else { return false }
+        return zip(leases, older.leases).allSatisfy { $0.highestEpoch == $1.highestEpoch && $0.margin == $1.margin }
+    }
+}
+
+extension Watch {
+    /// The facts that this controller knows for the lint of a plan.
+    func lintFacts(for application: ApplicationID?) -> LintFacts {
+        let known = agents.values.filter { $0.hello != nil && !$0.isDrained }.map { agent in
+            LintFacts.Agent(
+                id: agent.id,
+                region: agent.region,
+                hooks: agent.hello?.hooks ?? [],
+                fence: agent.hello?.fences.first { $0.application == application },
+                fencesWithoutPlan: (agent.hello?.fences ?? []).map(\.application).filter {
+                    cluster.applications[$0] == nil
+                },
+                hookDefects: agent.hello?.hookDefects ?? [:],
+                mostChecks: agent.hello?.mostChecks ?? AgentReport.mostChecks,
+                databases: application.map { agent.databases(of: $0) } ?? []
+            )
+        }
+        var facts = LintFacts(agents: known.isEmpty ? nil : known, controllers: knownControllers)
+        for agent in agents.values where agent.isEnrolled && !agent.isDrained && agent.hello == nil {
+            facts.silentAgents[agent.region, default: 0] += 1
+        }
+        for (name, state) in cluster.applications where name != application {
+            for region in state.plan.regions {
+                facts.checksOfOthers[region.id, default: 0] += state.plan.checksRun(in: region.id)
+            }
+        }
+        return facts
+    }
+
+    /// Where all controllers stand; `nil` while one of them has never registered.
+    private var knownControllers: [ControllerID: RegionID]? {
+        let members = board.controllerSet.members
+        let known = members.compactMap { id in board.places[id].map { (id, $0.region) } }
+        return known.count == members.count ? Dictionary(uniqueKeysWithValues: known) : nil
     }
 }

@@ -33,7 +33,7 @@ struct Assignments: Sendable {
     }
 }
 
-extension ControllerMachine {
+extension Watch {
     var assignmentVersion: UInt64 { cluster.assignmentVersion(at: cluster.plansPosition) }
 
     /// An agent that is silent for longer looks at no other region for others.
@@ -59,7 +59,7 @@ extension ControllerMachine {
     /// Whether the agent would now get a check that another one of its region is to run. Just after this controller's start, the one that
     /// has the database may not have connected yet.
     mutating func mayGetChecksOfOthers(_ agent: AgentView, at now: Instant) -> Bool {
-        guard now < startedAt + AgentHello.longestReturn else { return false }
+        guard now < member.startedAt + AgentHello.longestReturn else { return false }
         return parts(for: agent.region).contains { part in
             part.hook.map { agent.hello?.hooks.contains($0) != true && !agents.has($0, in: agent.region) } ?? false
         }

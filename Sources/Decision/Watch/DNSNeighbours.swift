@@ -2,30 +2,21 @@ import Domain
 
 // Records at managed names that the plan does not have. Whoever uses them is led to the region that a failover has left. They do not stop
 // one: it is better for most customers than none.
-extension ControllerTurn {
-    mutating func note(_ neighbours: [DNSNeighbour], of task: DNSTask) {
-        guard let state = machine.cluster.applications[task.application],
+extension Watch {
+    mutating func noteNeighbours(_ neighbours: [DNSNeighbour], of task: DNSTask) -> [Finding] {
+        guard let state = cluster.applications[task.application],
             state.plan.dnsGroup(task.group.id) == task.group
-        else { return }
+        else { return [] }
         // Another group may have them.
         let staying = neighbours.filter { !state.plan.moves($0) }
-        machine.readiness.note(staying, of: .dns(task.application, task.group.id), at: now.instant)
-        let subject = IncidentSubject.dnsNeighbours(task.group.id, task.application)
-        guard let first = staying.first else { return settle(subject, "all records of its names move with it") }
-        // An adoption tells of them itself, and before one there are wildcards, which do not count after it.
-        guard state.adoptedDNS.contains(task.group.id) else { return }
-        let others = staying.count > 1 ? " and \(staying.count - 1) more" : ""
-        let title = "\(task.application): \(first.name) \(first.type)\(others) would not move with it"
-        let details = machine.recordsThatStay(of: state).flatMap { $0.split(separator: "\n").map(String.init) }
-        raiseOnce(subject, title, details: details)
+        needs.note(staying, of: .dns(task.application, task.group.id), at: now.instant)
+        return [.recordsStay(staying, of: task)]
     }
-}
 
-extension ControllerMachine {
     /// One text for each group with such records: what they are, and the edit of the plan that lets them move.
     func recordsThatStay(of state: ApplicationState) -> [String] {
         state.plan.dns.filter { state.adoptedDNS.contains($0.id) }.compactMap { group in
-            let staying = readiness.neighbours(of: group.id, state.plan.application)
+            let staying = needs.neighbours(of: group.id, state.plan.application)
             return staying.isEmpty ? nil : group.advice(on: staying, state)
         }
     }

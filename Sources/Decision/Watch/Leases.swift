@@ -20,48 +20,60 @@ struct Leases: Sendable {
 }
 
 // The board, the keepers, and what this controller agrees to.
-extension ControllerTurn {
+extension Watch {
     mutating func learn(_ board: Board) {
         // A controller that comes back learns of the drains only now.
-        if !machine.isMajorityThere { machine.leases.drainedSince = [:] }
+        if !member.isMajorityThere { leases.drainedSince = [:] }
         // The last answer may be out of date, or belong to another controller set.
-        if machine.isStoreSilent(at: now) || board.controllerSet.version != machine.board.controllerSet.version {
-            machine.leases.grantsEnded = [:]
+        if isStoreSilent(at: now) || board.controllerSet.version != self.board.controllerSet.version {
+            leases.grantsEnded = [:]
         }
-        machine.adopt(board)
-        machine.leases.noteDrains(in: machine.cluster, at: now.instant)
+        member.adopt(board)
+        leases.noteDrains(in: cluster, at: now.instant)
         for application in board.applications.keys.sorted() {
             guard let newer = board.applications[application] else { continue }
             addKeeperIfMissing(of: application, newer)
-            machine.leases.keepers[application]?.adopt(board.controllerSet)
+            leases.keepers[application]?.adopt(board.controllerSet)
             inform(keeperOf: application, .boardChanged(newer))
         }
         agreeOrNot()
         announceEndOfOldGrants()
-        if machine.isLeader { lead() }
     }
 
     private mutating func addKeeperIfMissing(of application: ApplicationID, _ board: ApplicationBoard) {
-        guard machine.leases.keepers[application] == nil else { return }
-        machine.leases.keepers[application] = LeaseKeeper(
+        guard leases.keepers[application] == nil else { return }
+        leases.keepers[application] = LeaseKeeper(
             application: application,
-            registration: machine.registration,
+            registration: member.registration,
             board: board,
-            at: machine.startedAt
+            at: member.startedAt
         )
-        inform(keeperOf: application, .drainsChanged(machine.cluster.drained))
+        inform(keeperOf: application, .drainsChanged(cluster.drained))
         refreshHold(of: application)
-        if let plan = machine.cluster.applications[application]?.plan { refreshGuarding(by: plan) }
+        if let plan = cluster.applications[application]?.plan { refreshGuarding(by: plan) }
     }
 
     /// A new plan: other lease terms perhaps, and what was seen under the old one proves nothing.
     mutating func takeUp(_ plan: Plan) {
         refreshGuarding(by: plan)
         refreshHold(of: plan.application)
-        guard let position = machine.cluster.applications[plan.application]?.planPosition else { return }
-        let assignment = machine.cluster.assignmentVersion(at: position)
-        machine.agents.forgetChecks(of: plan.application, before: assignment)
-        machine.verdicts.loseSight(of: plan.application, at: now.instant)
+        guard let position = cluster.applications[plan.application]?.planPosition else { return }
+        let assignment = cluster.assignmentVersion(at: position)
+        agents.forgetChecks(of: plan.application, before: assignment)
+        verdicts.loseSight(of: plan.application, at: now.instant)
+    }
+
+    /// Every keeper grants nothing up to the held epoch.
+    private mutating func refreshHold(of application: ApplicationID) {
+        inform(keeperOf: application, .holdChanged(cluster.applications[application]?.heldEpoch ?? 0))
+    }
+
+    mutating func takeOverDrains() {
+        agents.note(cluster.agents)
+        leases.noteDrains(in: cluster, at: now.instant)
+        for application in leases.keepers.keys {
+            inform(keeperOf: application, .drainsChanged(cluster.drained))
+        }
     }
 
     private mutating func refreshGuarding(by plan: Plan) {
@@ -74,7 +86,7 @@ extension ControllerTurn {
     }
 
     mutating func inform(keeperOf application: ApplicationID, _ event: LeaseKeeper.Event) {
-        let effects = machine.leases.keepers.change(application) { $0.handle(event, at: now.instant) } ?? []
+        let effects = leases.keepers.change(application) { $0.handle(event, at: member.now.instant) } ?? []
         carryOut(effects, of: application)
     }
 
@@ -85,7 +97,7 @@ extension ControllerTurn {
         for application: ApplicationID
     ) -> LeaseAnswer? {
         guard let lease = report.leases.first(where: { $0.application == application }),
-            let plan = machine.cluster.applications[application]?.plan
+            let plan = cluster.applications[application]?.plan
         else { return nil }
         let guardian = ReportingGuardian(
             process: AgentProcess(agent: agent.id, process: report.process),
@@ -94,38 +106,50 @@ extension ControllerTurn {
             lease: lease,
             hasSoundFence: agent.hasSoundFence(for: plan) && !agent.isDrained
         )
-        let answered = machine.leases.keepers.change(application) { $0.answer(to: guardian, at: now.instant) }
+        let answered = leases.keepers.change(application) { $0.answer(to: guardian, at: member.now.instant) }
         guard let (answer, effects) = answered else { return nil }
         // The others still count on no such grant: the next look corrects that.
-        if answer.grant != nil, machine.verdicts.published?.withoutGrant?.contains(application) ?? false {
-            machine.endRest()
+        if answer.grant != nil, verdicts.published?.withoutGrant?.contains(application) ?? false {
+            lookAgain()
         }
         carryOut(effects, of: application)
         return answer
     }
 
-    /// The tick comes often enough to wake everybody, so that an order to be woken needs no timer; it ends a rest.
-    mutating func carryOut(_ effects: [LeaseKeeper.Effect], of application: ApplicationID) {
+    /// The tick comes often enough to wake everybody, so that an order to be woken needs no timer.
+    private mutating func carryOut(_ effects: [LeaseKeeper.Effect], of application: ApplicationID) {
         for effect in effects {
             switch effect {
-            case .cast, .withdraw, .raiseTerms: orderNow(.lease(application, effect))
-            case .wake(let instant):
-                keepersWakeAt = min(keepersWakeAt ?? instant, instant)
-                machine.endRest(at: instant)
+            case .cast, .withdraw, .raiseTerms: emitNow(.lease(application, effect))
+            case .wake(let instant): member.lookAgain(at: instant)
             }
         }
     }
 
+    /// Drops the outgoing set when a majority of it has recorded that its old grants have ended. The board may be older than the
+    /// journal; a change that is journalled is not repeated.
+    mutating func completeSetChange() {
+        guard let outgoing = board.controllerSet.outgoing, member.journalledSetVersion <= board.controllerSet.version,
+            outgoing.count(where: board.oldGrantsEnded.contains) >= ControllerSetDescription.majority(of: outgoing)
+        else { return }
+        let set = ControllerSetDescription(
+            version: board.controllerSet.version.next,
+            members: board.controllerSet.members
+        )
+        let reason = "all grants by \(outgoing.map(\.rawValue).joined(separator: ", ")) alone have ended"
+        record(.controllers(.setChanged(set, by: nil, reason: reason)))
+    }
+
     /// Says to the store, again until the board shows it, that nothing is alive that was granted under the outgoing set alone.
     mutating func announceEndOfOldGrants() {
-        let set = machine.board.controllerSet
-        guard let outgoing = set.outgoing, outgoing.contains(machine.settings.id),
-            !machine.board.oldGrantsEnded.contains(machine.settings.id),
-            machine.grantsNothing(before: set.version, at: now.instant),
-            machine.leases.oldGrantsEndAnnouncedAt.map({ now.instant >= $0 + Self.announcementPause }) ?? true
+        let set = board.controllerSet
+        guard let outgoing = set.outgoing, outgoing.contains(settings.id),
+            !board.oldGrantsEnded.contains(settings.id),
+            grantsNothing(before: set.version, at: now.instant),
+            leases.oldGrantsEndAnnouncedAt.map({ now.instant >= $0 + Self.announcementPause }) ?? true
         else { return }
-        machine.leases.oldGrantsEndAnnouncedAt = now.instant
-        orderNow(.recordOldGrantsEnded(before: set.version))
+        leases.oldGrantsEndAnnouncedAt = now.instant
+        emitNow(.recordOldGrantsEnded(before: set.version))
     }
 
     /// Long enough for the store to answer and the board to show it.
@@ -133,22 +157,22 @@ extension ControllerTurn {
 
     /// Says to every keeper whether this controller wants the epoch to end, by its own evidence or on a person's word.
     mutating func agreeOrNot() {
-        for application in machine.leases.keepers.keys {
-            guard let proposal = machine.board.applications[application]?.openProposal else { continue }
+        for application in leases.keepers.keys {
+            guard let proposal = board.applications[application]?.openProposal else { continue }
             inform(keeperOf: application, .agreed(proposal.number, agrees(to: proposal)))
         }
     }
 
     mutating func noteEndedGrants() {
-        for application in machine.cluster.applications.keys {
-            let without = machine.board.controllerSet.everyone.filter { controller in
+        for application in cluster.applications.keys {
+            let without = board.controllerSet.everyone.filter { controller in
                 let said =
-                    controller == machine.settings.id
-                    ? machine.verdicts.published : machine.board.publications[controller]
+                    controller == settings.id
+                    ? verdicts.published : board.publications[controller]
                 return said?.withoutGrant?.contains(application) ?? false
             }
-            let known = machine.leases.grantsEnded[application] ?? [:]
-            machine.leases.grantsEnded[application] = Dictionary(
+            let known = leases.grantsEnded[application] ?? [:]
+            leases.grantsEnded[application] = Dictionary(
                 uniqueKeysWithValues: without.map { ($0, known[$0] ?? now.instant) }
             )
         }
@@ -159,8 +183,8 @@ extension ControllerTurn {
         switch proposal.cause {
         case .failover, .switchover, .failback, .declaration: return true
         case .scenario(let id, _):
-            guard let scenario = machine.cluster.applications[proposal.application]?.plan.scenario(id),
-                let verdict = machine.standingVerdict(on: proposal.source, of: proposal.application)
+            guard let scenario = cluster.applications[proposal.application]?.plan.scenario(id),
+                let verdict = standingVerdict(on: proposal.source, of: proposal.application)
             else { return false }
             return scenario.when.verdicts.contains(verdict)
         }
@@ -169,71 +193,69 @@ extension ControllerTurn {
 
 // A planned stop, and what the next process does with the grants that were left
 // (safety contract, 3.1 "Availability of leases").
-extension ControllerTurn {
+extension Watch {
     /// From now on this process grants nothing but its last grants, and those when they are stored.
     mutating func beginToStop() {
         var entries = leftOfOthers
-        for application in machine.leases.keepers.keys {
-            entries += machine.leases.keepers[application]?.beginHandOver(at: now.instant) ?? []
+        for application in leases.keepers.keys {
+            entries += leases.keepers[application]?.beginHandOver(at: member.now.instant) ?? []
         }
-        machine.leases.handOver = .stopping
+        leases.handOver = .stopping
         if isPlanted(.handsOverBeforeItIsStored) { giveHandOver() }
-        orderNow(.leave(HandOver(entries)))
+        emitNow(.leave(HandOver(entries)))
     }
 
     /// Last grants of earlier processes for applications that have no keeper yet.
     private var leftOfOthers: [HandOver.Entry] {
-        guard case .inherited(let left, _) = machine.leases.handOver else { return [] }
-        return left.entries.filter { machine.leases.keepers[$0.application] == nil }
+        guard case .inherited(let left, _) = leases.handOver else { return [] }
+        return left.entries.filter { leases.keepers[$0.application] == nil }
     }
 
     mutating func noteLeft(isStored: Bool) {
-        guard machine.leases.handOver == .stopping else { return }
-        guard isStored else { return machine.leases.handOver = .given([], at: now.instant) }
+        guard leases.handOver == .stopping else { return }
+        guard isStored else { return leases.handOver = .given([], at: now.instant) }
         giveHandOver()
     }
 
     private mutating func giveHandOver() {
-        var agents: Set<AgentID> = []
-        for application in machine.leases.keepers.keys {
-            for (entry, answer) in machine.leases.keepers[application]?.giveHandOver(at: now.instant) ?? [] {
-                agents.insert(entry.guardian.agent)
+        var guardians: Set<AgentID> = []
+        for application in leases.keepers.keys {
+            for (entry, answer) in leases.keepers[application]?.giveHandOver(at: member.now.instant) ?? [] {
+                guardians.insert(entry.guardian.agent)
                 let ack = ReportAck(
                     process: entry.guardian.process,
                     number: entry.report,
-                    reportEvery: machine.reportEvery,
+                    reportEvery: reportEvery,
                     leases: [answer],
-                    outsideTurns: machine.agents[entry.guardian.agent].map(machine.agents.outsideTurns) ?? 1
+                    outsideTurns: agents[entry.guardian.agent].map(agents.outsideTurns) ?? 1
                 )
-                orderNow(.send(.ack(ack), to: entry.guardian.agent))
+                emitNow(.send(.ack(ack), to: entry.guardian.agent))
             }
         }
-        machine.leases.handOver = .given(agents, at: now.instant)
+        leases.handOver = .given(guardians, at: now.instant)
     }
 
     /// Removes the last grants from the store when all of them have expired; repeated until the store confirms it.
     mutating func forgetWhatWasLeft() {
-        guard case .inherited(let left, let askedAt) = machine.leases.handOver,
+        guard case .inherited(let left, let askedAt) = leases.handOver,
             askedAt.map({ now.instant >= $0 + Self.reaskPause }) ?? true,
-            machine.leases.keepers.values.allSatisfy({ $0.leftAlive(at: now.instant).isEmpty }),
-            machine.board.applications.keys.allSatisfy({ machine.leases.keepers[$0] != nil })
+            leases.keepers.values.allSatisfy({ $0.leftAlive(at: now.instant).isEmpty }),
+            board.applications.keys.allSatisfy({ leases.keepers[$0] != nil })
         else { return }
-        machine.leases.handOver = .inherited(left, askedAt: now.instant)
-        orderNow(.forget(left))
+        leases.handOver = .inherited(left, askedAt: now.instant)
+        emitNow(.forget(left))
     }
 
     mutating func noteForgotten() {
-        if case .inherited = machine.leases.handOver { machine.leases.handOver = .nothing }
+        if case .inherited = leases.handOver { leases.handOver = .nothing }
     }
 
     /// Long enough for the store to answer.
     private static var reaskPause: Duration { .seconds(5) }
-}
 
-extension ControllerMachine {
     /// Whether this process may end, as far as its guardians are concerned: each has sent a report since it was given its last
     /// grant, so that its connection was alive, or is not connected.
-    package var isHandedOver: Bool {
+    var isHandedOver: Bool {
         guard case .given(let guardians, let at) = leases.handOver else { return false }
         return guardians.allSatisfy { guardian in
             guard let agent = agents[guardian], agent.isConnected else { return true }
@@ -242,7 +264,7 @@ extension ControllerMachine {
     }
 
     /// The guardians that would lose their lease at the end of this process, if it left no last grants: one line each.
-    package var needed: [String] {
+    var needed: [String] {
         guard board.controllerSet.everyone != [settings.id] else { return [] }
         return holders.compactMap { agent, lease in
             let others = board.controllerSet.isMajority { $0 != settings.id && lease.held[$0] != nil }
@@ -252,7 +274,7 @@ extension ControllerMachine {
     }
 
     /// The reasons why no other controller may be restarted yet: one line each, empty when this one is ready.
-    package func missingToBeReady(at now: Moment) -> [String] {
+    func missingToBeReady(at now: Moment) -> [String] {
         guard board.controllerSet.includes(settings.id) else { return [] }
         if isStoreSilent(at: now) { return ["the coordination store does not answer"] }
         return absentGuardians(at: now.instant)
@@ -264,7 +286,7 @@ extension ControllerMachine {
 
     /// Agents of an active region that have not connected yet; after a while they no longer count.
     private func absentGuardians(at now: Instant) -> [String] {
-        guard now < startedAt + Self.longestArrival else { return [] }
+        guard now < member.startedAt + Self.longestArrival else { return [] }
         let active = Set(cluster.applications.values.map(\.assignment.region))
         return agents.values.filter { active.contains($0.region) && !$0.isDrained && !$0.hasReported }
             .map { "\($0.id) has not reported yet" }
@@ -301,7 +323,7 @@ enum HandOverState: Hashable, Sendable {
 
 // When an application's writes have ended: they need leases, those need grants of a majority, and each controller publishes which
 // applications have no valid grant of its own. If log positions are known, the possible loss stops growing then.
-extension ControllerMachine {
+extension Watch {
     /// The applications for which no guardian can write by leave of this controller.
     func applicationsWithoutGrant(at now: Instant) -> [ApplicationID] {
         leases.keepers.compactMap { application, keeper in
@@ -312,7 +334,7 @@ extension ControllerMachine {
     /// Whether nothing is alive that this controller, or a process of it before, granted under an earlier controller set.
     fileprivate func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
         if isPlanted(.oldGrantsEndAtOnce) { return true }
-        let start = startedAt + registration.longestTerms.longestHold
+        let start = member.startedAt + member.registration.longestTerms.longestHold
         return start <= now && leases.keepers.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
     }
 

@@ -18,31 +18,21 @@ struct WrittenDatabases: Sendable {
     }
 }
 
-extension ControllerTurn {
+extension Watch {
     /// To be called with each hello: it has what the agent has seen since the last one.
-    mutating func noteWrittenDatabases(of agent: AgentID) {
-        guard let view = machine.agents[agent], view.hello?.databases.isEmpty == false else { return }
-        for (application, state) in machine.cluster.applications
+    mutating func noteWrittenDatabases(of agent: AgentID) -> [Finding] {
+        guard let view = agents[agent], view.hello?.databases.isEmpty == false else { return [] }
+        var found: [Finding] = []
+        for (application, state) in cluster.applications
         where state.assignment.region == view.region && state.assignment.isActivated {
-            machine.writtenDatabases.note(view.databases(of: application), of: application)
-            if machine.refusedWrites(to: application, in: view.region, at: now.instant) == nil {
-                settleMovesWithoutWrites(of: application, to: view.region)
+            writtenDatabases.note(view.databases(of: application), of: application)
+            if refusedWrites(to: application, in: view.region, at: now.instant) == nil {
+                found.append(.writesWork(application, in: view.region))
             }
         }
+        return found
     }
 
-    /// What a move lacked that did all its steps is there.
-    private mutating func settleMovesWithoutWrites(of application: ApplicationID, to region: RegionID) {
-        for subject in machine.cluster.openIncidents.map(\.subject) {
-            guard case .execution(let id, application) = subject, let move = machine.cluster.executions[id]?.state,
-                move.header.isMove, move.header.target == region, move.hasDoneEveryStep
-            else { continue }
-            settle(subject, "writes work in \(region)")
-        }
-    }
-}
-
-extension ControllerMachine {
     /// Why customers' writes fail where an application is active or is to be; `nil` where nothing is known to refuse them.
     func refusedWrites(to application: ApplicationID, in region: RegionID, at now: Instant) -> String? {
         // After a start of this controller, its agents have yet to say it.

@@ -242,3 +242,66 @@ private enum Row {
         }
     }
 }
+
+/// An unbroken run of something bad, and when it began.
+///
+/// The results themselves tell when the first bad one came. After an interruption the run begins again, however old its parts are.
+struct Run: Hashable, Sendable {
+    private(set) var since: Instant?
+    private var brokenAt = Instant.boot
+
+    /// - Parameters:
+    ///   - firstBad: when the first bad result of the present run came; `nil` while all is well.
+    ///   - now: the moment of the look.
+    mutating func observe(firstBad: Instant?, at now: Instant) {
+        guard let firstBad else {
+            if since != nil { brokenAt = now }
+            since = nil
+            return
+        }
+        since = since ?? max(firstBad, brokenAt)
+    }
+}
+
+/// All that a judgement rests on, in short: while the picture is the same, only time can change the judgement.
+package struct Picture: Hashable, Sendable {
+    private var planVersion: PlanVersion
+    private var activeRegion: RegionID
+    private var hasOpenProposal: Bool
+    private(set) var detection: Detection
+    private var agents: [Glance]
+
+    /// The changeable part of one agent's evidence.
+    private struct Glance: Hashable {
+        var significance: UInt64
+        var isExpected: Bool
+        var isMissing: Bool
+        var isHeard: Bool
+        var isObserver: Bool
+
+        init(_ pulse: AgentPulse, significance: UInt64, silence: Duration, at now: Instant) {
+            (self.significance, isObserver) = (significance, pulse.isObserver)
+            (isExpected, isHeard) = (pulse.isExpected(at: now), pulse.isHeard(within: silence, at: now))
+            isMissing = !isHeard && pulse.isMissing(after: silence, at: now)
+        }
+    }
+
+    package init(
+        of application: ApplicationID,
+        planVersion: PlanVersion,
+        activeRegion: RegionID,
+        hasOpenProposal: Bool,
+        detection: Detection,
+        agents: [AgentView],
+        at now: Instant
+    ) {
+        self.planVersion = planVersion
+        self.activeRegion = activeRegion
+        self.hasOpenProposal = hasOpenProposal
+        self.detection = detection
+        let silence = detection.silenceAfter
+        self.agents = agents.indices.map {
+            Glance(agents[$0].pulse, significance: agents[$0].significance(for: application), silence: silence, at: now)
+        }
+    }
+}

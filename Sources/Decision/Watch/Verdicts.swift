@@ -5,14 +5,14 @@ struct Verdicts: Sendable {
     fileprivate(set) var judges: SortedDictionary<JudgedPair, RegionJudge> = [:]
     /// Since when the controllers' verdicts on a region have been split.
     fileprivate(set) var splits: [JudgedPair: Instant] = [:]
-    /// Since when too few controllers publish verdicts; `nil` while a majority does.
-    fileprivate(set) var judgingNothingSince: Instant?
     /// When regions were last judged, whether or not there was anything new to look at.
     private(set) var judgedAt = Instant.boot
     /// The last publication; `nil` before the first.
     fileprivate(set) var published: Publication?
     fileprivate(set) var publishedAt = Instant.boot
 
+    /// An agent that was silent for this long may count as missing: that it is heard again is news.
+    fileprivate(set) var shortestSilence = Duration.zero
     /// Since when the checks of each application's present plan are awaited.
     private(set) var plansSince: [ApplicationID: Instant] = [:]
 
@@ -24,7 +24,7 @@ struct Verdicts: Sendable {
         judges.changeAll { pair, judge in if pair.application == application { judge.loseSight() } }
     }
 
-    mutating func stopLeading() { (splits, judgingNothingSince) = ([:], nil) }
+    mutating func stopLeading() { splits = [:] }
 }
 
 /// A region as one application needs it.
@@ -37,14 +37,23 @@ struct JudgedPair: Hashable, Comparable {
     }
 }
 
-// Judging every region of every plan, publishing, and telling people.
-extension ControllerTurn {
-    mutating func judge() {
+/// A verdict that has just been recorded.
+struct TakenVerdict {
+    var pair: JudgedPair
+    var verdict: Verdict
+    var before: Verdict?
+    var evidence: [String]
+}
+
+// Judging every region of every plan, and publishing that.
+extension Watch {
+    mutating func judge(publishing acknowledgements: [LinkAcknowledgement]) {
+        verdicts.shortestSilence = silences.min() ?? .zero
         excuseSilence()
-        machine.agents.chooseObservers(silentFor: machine.observerPatience, at: now.instant)
-        machine.verdicts.noteNothingNew(at: now.instant)
-        let agents = machine.agents.values
-        for state in machine.cluster.applications.values {
+        self.agents.chooseObservers(silentFor: observerPatience, at: now.instant)
+        verdicts.noteNothingNew(at: now.instant)
+        let agents = self.agents.values
+        for state in cluster.applications.values {
             let picture = Picture(
                 of: state.plan.application,
                 planVersion: state.planVersion,
@@ -56,15 +65,15 @@ extension ControllerTurn {
             )
             for region in state.plan.regions { judge(region.id, for: state, by: agents, picture) }
         }
-        publish()
+        publish(acknowledgements)
         noteEndedGrants()
     }
 
     /// While this controller hears only its own region, the fault is its own: that silence must not count afterwards.
     private mutating func excuseSilence() {
-        guard machine.excusesSilence(at: now.instant) else { return }
-        machine.agents.excuseSilence(at: now.instant)
-        machine.verdicts.judges.changeAll { _, judge in judge.loseSight() }
+        guard excusesSilence(at: now.instant) else { return }
+        agents.excuseSilence(at: now.instant)
+        verdicts.judges.changeAll { _, judge in judge.loseSight() }
     }
 
     private mutating func judge(
@@ -74,8 +83,8 @@ extension ControllerTurn {
         _ picture: Picture
     ) {
         let pair = JudgedPair(application: state.plan.application, region: region)
-        let home = machine.settings.region
-        machine.verdicts.judges[pair, default: RegionJudge(standing: state.verdicts[region])].judge(
+        let (home, now) = (settings.region, now)
+        verdicts.judges[pair, default: RegionJudge(standing: state.verdicts[region])].judge(
             picture,
             agents: agents,
             at: now.instant,
@@ -92,62 +101,51 @@ extension ControllerTurn {
     /// Publishes this controller's verdicts, and for which applications none of its grants is alive. A controller that
     /// hears only agents of its own region, or none, has no verdicts (safety contract, 3.3). What the board does not
     /// show is published again: the store may not have taken it, or may have lost sight of this controller for a while.
-    private mutating func publish() {
-        var publication = machine.verdicts.published ?? Publication(number: 0, opinions: [])
-        publication.opinions = machine.isBlind(at: now.instant) ? [] : machine.standingOpinions
-        publication.withoutGrant = machine.applicationsWithoutGrant(at: now.instant)
-        publication.shortfalls = machine.readiness.shortfalls
-        let acknowledgements = machine.linkAcknowledgements
+    private mutating func publish(_ acknowledgements: [LinkAcknowledgement]) {
+        var publication = verdicts.published ?? Publication(number: 0, opinions: [])
+        publication.opinions = isBlind(at: now.instant) ? [] : standingOpinions
+        publication.withoutGrant = applicationsWithoutGrant(at: now.instant)
+        publication.shortfalls = needs.shortfalls
         publication.acknowledgements = acknowledgements.isEmpty ? nil : acknowledgements
-        let isShown = machine.board.publications[machine.settings.id] == publication
-        let isAwaited = now.instant - machine.verdicts.publishedAt < Self.boardIsLateBy
-        guard publication != machine.verdicts.published || !isShown && !isAwaited else { return }
+        let isShown = board.publications[settings.id] == publication
+        let isAwaited = now.instant - verdicts.publishedAt < Self.boardIsLateBy
+        guard publication != verdicts.published || !isShown && !isAwaited else { return }
         publication.number += 1
-        machine.verdicts.published = publication
-        machine.verdicts.publishedAt = now.instant
-        orderNow(.publish(publication))
+        verdicts.published = publication
+        verdicts.publishedAt = now.instant
+        emitNow(.publish(publication))
     }
 
     /// Until then a board may be older than what was published.
-    static let boardIsLateBy = Duration.seconds(1)
+    private static let boardIsLateBy = Duration.seconds(1)
 
-    /// The leader writes the verdicts of the cluster into the journal, and opens or resolves incidents.
-    mutating func recordVerdicts() {
-        for pair in machine.verdicts.judges.keys {
-            guard let state = machine.cluster.applications[pair.application] else { continue }
-            let common = machine.commonVerdict(on: pair.region, of: state)
-            if case .split = common {
-                machine.verdicts.splits[pair] = machine.verdicts.splits[pair] ?? now.instant
-            } else {
-                machine.verdicts.splits[pair] = nil
+    /// The leader writes the verdict of the cluster into the journal.
+    mutating func recordVerdict(on pair: JudgedPair) -> [Finding] {
+        guard let state = cluster.applications[pair.application] else { return [] }
+        switch commonVerdict(on: pair.region, of: state) {
+        case .agreed(let verdict):
+            verdicts.splits[pair] = nil
+            let taken = state.verdicts[pair.region] == verdict ? [] : [record(verdict, on: pair, [])]
+            return verdict == .healthy ? [.regionIsHealthy(pair)] : taken
+        case .split(let lines):
+            // Controllers that disagree leave the region in doubt (rule S2). They do not reach a new verdict in the same
+            // instant, so a split counts only when it has stood for `confirm`; until then the last verdict stands.
+            let since = verdicts.splits[pair] ?? now.instant
+            verdicts.splits[pair] = since
+            guard state.verdicts[pair.region] != .unknown, since + state.plan.detection.confirm <= now.instant else {
+                return []
             }
-            switch common {
-            case .agreed(let verdict):
-                if state.verdicts[pair.region] != verdict { record(verdict, on: pair, []) }
-                if verdict == .healthy { settle(pair) }
-            case .split(let lines): recordSplit(lines, on: pair, state)
-            case nil: break
-            }
+            return [record(.unknown, on: pair, ["the controllers do not agree"] + lines)]
+        case nil:
+            verdicts.splits[pair] = nil
+            return []
         }
     }
 
-    /// Controllers that disagree leave the region in doubt (rule S2). They do not reach a new verdict in the same
-    /// instant, so a split counts only when it has stood for `confirm`; until then the last verdict stands.
-    private mutating func recordSplit(
-        _ lines: [String],
-        on pair: JudgedPair,
-        _ state: ApplicationState
-    ) {
-        guard state.verdicts[pair.region] != .unknown, let since = machine.verdicts.splits[pair],
-            since + state.plan.detection.confirm <= now.instant
-        else { return }
-        record(.unknown, on: pair, ["the controllers do not agree"] + lines)
-    }
-
-    private mutating func record(_ verdict: Verdict, on pair: JudgedPair, _ reasons: [String]) {
-        let before = machine.cluster.applications[pair.application]?.verdicts[pair.region]
-        let judge = machine.verdicts.judges[pair]
-        let evidence = reasons + (judge?.assessment?.evidence(at: machine.verdicts.judgedAt) ?? [])
+    private mutating func record(_ verdict: Verdict, on pair: JudgedPair, _ reasons: [String]) -> Finding {
+        let before = cluster.applications[pair.application]?.verdicts[pair.region]
+        let judge = verdicts.judges[pair]
+        let evidence = reasons + (judge?.assessment?.evidence(at: verdicts.judgedAt) ?? [])
         let since = verdict == .healthy ? nil : judge?.troubledSince.map { now.wall + (.zero - (now.instant - $0)) }
         record(
             .failover(
@@ -160,55 +158,9 @@ extension ControllerTurn {
                 )
             )
         )
-        guard let state = machine.cluster.applications[pair.application], state.assignment.region == pair.region,
-            verdict != .healthy
-        else { return }
-        if let before, verdict.isNoWorse(than: before),
-            let open = machine.cluster.openIncident(about: .region(pair.region, pair.application))
-        {
-            // People know that it is no better.
-            let news = "\(pair.application): \(verdict.words(onActive: pair.region))"
-            return record(.incident(.noted(id: open.id, text: ([news] + evidence).joined(separator: "; "), by: nil)))
-        }
-        raise(
-            about: pair.region,
-            of: pair.application,
-            verdict.words(onActive: pair.region),
-            details: evidence + advice(on: verdict, failing: judge?.assessment?.failingChecks ?? [], state)
-                + (judge?.assessment?.needsAPerson == true ? [Self.advice(toMove: pair.application)] : []),
-            verdict: verdict
-        )
+        return .verdictTaken(TakenVerdict(pair: pair, verdict: verdict, before: before, evidence: evidence))
     }
 
-    /// What others saw under the old plan does not count (safety contract, 3.3).
-    static func advice(toMove application: ApplicationID) -> String {
-        "other regions have not seen it up since the plan was applied, so nothing moves by itself: if it stays down, run holdfast failover \(application) --reason …"
-    }
-
-    /// What to do where nothing happens by itself. Nothing moves away from a region that others see up.
-    private func advice(on verdict: Verdict, failing: [CheckID], _ state: ApplicationState) -> [String] {
-        switch verdict {
-        case .healthy, .unknown: []
-        case .isolated: ["its agents are silent, so its leases end; to move it: \(state.failoverByHand)"]
-        case .degraded, .failed, .unreachable:
-            state.plan.scenarios.contains { $0.when.isMet(by: verdict, failing: failing) }
-                ? [] : [state.adviceWithoutScenario(on: verdict)]
-        }
-    }
-
-    /// A region that is healthy again ends its incident, once nothing is under way for the application.
-    private mutating func settle(_ pair: JudgedPair) {
-        let subject = IncidentSubject.region(pair.region, pair.application)
-        guard machine.cluster.openIncident(about: subject) != nil,
-            machine.cluster.applications[pair.application]?.openProposal == nil,
-            !machine.cluster.isBeingRecovered(pair.application),
-            machine.leases.keepers[pair.application]?.guardiansAhead.isEmpty ?? true
-        else { return }
-        settle(subject, "\(pair.region) is healthy again")
-    }
-}
-
-extension ControllerMachine {
     func standingVerdict(on region: RegionID, of application: ApplicationID) -> Verdict? {
         verdicts.judges[JudgedPair(application: application, region: region)]?.proven
     }
@@ -229,6 +181,30 @@ extension ControllerMachine {
             return verdicts.judges[JudgedPair(application: application, region: region)]?.proven.map { .agreed($0) }
         }
         return board.commonVerdict(on: region, of: application, under: state.planVersion)
+    }
+
+    /// Whether its exposure means anything: the trouble of a region is reported separately, and standbys fall behind in it.
+    func isWell(_ state: ApplicationState) -> Bool {
+        standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
+            && !cluster.isBeingRecovered(state.plan.application)
+    }
+
+    /// After how long the silence of an agent means something, by any plan.
+    var silences: Set<Duration> {
+        let detections = cluster.applications.values.map(\.plan.detection)
+        return Set(detections.flatMap { [$0.silenceAfter, $0.toleratedGuardianSilence] } + [Detection().silenceAfter])
+    }
+
+    /// When time alone may make a verdict take effect, or the publication count as lost.
+    var verdictDues: [Instant] {
+        var dues =
+            board.publications[settings.id] == verdicts.published ? [] : [verdicts.publishedAt + Self.boardIsLateBy]
+        for (pair, judge) in verdicts.judges {
+            guard let detection = cluster.applications[pair.application]?.plan.detection else { continue }
+            dues += judge.dues(by: detection)
+            if let split = verdicts.splits[pair] { dues.append(split + detection.confirm) }
+        }
+        return dues
     }
 
     fileprivate var standingOpinions: [VerdictOpinion] {
@@ -255,68 +231,14 @@ extension ControllerMachine {
     func excusesSilence(at now: Instant) -> Bool { isBlind(at: now) && !isPlanted(.ownSilenceCounts) }
 }
 
-// Blindness: a controller that hears too little publishes no verdict, so that nothing happens automatically
-// (safety contract, 3.3). The loss of every other region looks the same, so people are told (safety contract, 3.5;
-// failure F5).
-extension ControllerTurn {
-    mutating func pageAboutBlindness() {
-        let set = machine.board.controllerSet
-        let blind = set.everyone.filter { machine.board.opinions(of: $0)?.isEmpty != false }
-        guard !machine.cluster.applications.isEmpty, !set.isMajority(where: { !blind.contains($0) }) else {
-            machine.verdicts.judgingNothingSince = nil
-            return settle(.verdicts, "a majority of the controllers gives verdicts again")
-        }
-        let since = machine.verdicts.judgingNothingSince ?? now.instant
-        machine.verdicts.judgingNothingSince = since
-        guard now.instant - since >= machine.longestDetection, machine.cluster.openIncident(about: .verdicts) == nil
-        else { return }
-        raise(
-            .verdicts,
-            "no verdicts: the controllers hear too few agents",
-            details: [
-                "\(set.everyone.count - blind.count) of \(set.everyone.count) controllers hear agents outside their own region; "
-                    + "\(set.majority) are needed",
-                "blind: \(blind.map(\.rawValue).joined(separator: ", ")); the cause is probably their own uplink, resolver or clock, "
-                    + "so no region counts as failed",
-                "no automatic failover until then; holdfast agents shows which agents are heard",
-            ]
-        )
-    }
-}
-
-extension ControllerMachine {
-    /// In this time every plan's verdicts take effect.
-    var longestDetection: Duration {
-        cluster.applications.values.map { $0.plan.detection.silenceAfter + $0.plan.detection.confirm }.max() ?? .zero
-    }
-}
-
-extension Verdict {
-    /// Whether people who were paged about the other one need not be woken again. Silence is always worse: leases end.
-    fileprivate func isNoWorse(than other: Verdict) -> Bool {
-        switch self {
-        case .failed: other == .unreachable
-        case .unreachable: other == .failed
-        case .degraded: [.failed, .unreachable, .isolated, .unknown].contains(other)
-        case .healthy, .isolated, .unknown: false
-        }
-    }
-}
-
-extension ApplicationState {
-    var failoverByHand: String { "holdfast failover \(plan.application) --reason …" }
-
-    /// For a verdict on the active region that starts no scenario.
-    func adviceWithoutScenario(on verdict: Verdict) -> String {
-        let wait =
-            "nothing happens by itself while \(assignment.region) is \(verdict.rawValue), since no scenario is for that"
-        return plan.scenarios.contains(where: \.movesRegion)
-            ? "\(wait): repair it, or move the application: \(failoverByHand)" : wait
-    }
-}
-
 extension Trigger {
     func isMet(by verdict: Verdict, failing: [CheckID]) -> Bool {
         verdicts.contains(verdict) && (checks.isEmpty || checks.contains(where: failing.contains))
     }
+}
+
+extension Detection {
+    /// By then the fence has closed, an agent that was restarted is back, and a region that has died is no longer healthy.
+    var toleratedGuardianSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
+    static let patience = Duration.seconds(15)
 }

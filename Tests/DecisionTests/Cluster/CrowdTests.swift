@@ -23,7 +23,7 @@ import Testing
             return crowd.placeOfTable
         }
         #expect(Set(places).count == 1)
-        #expect(crowd.isAtRest)
+        #expect(crowd.isIdle)
     }
 
     /// A transaction for each would hold up other decisions, and the store takes no thousands in one.
@@ -124,10 +124,10 @@ private struct Crowd {
         handle(.electionWon(2))
     }
 
-    var isAtRest: Bool { machine.rest != nil }
+    var isIdle: Bool { machine.idle != nil }
 
     /// A copy of the table would stand elsewhere. Their number is odd, so that a copy for each agent does not end where it began.
     var placeOfTable: UnsafePointer<AgentView>? {
-        machine.agents.values.withUnsafeBufferPointer { $0.baseAddress }
+        machine.rooms.watch.agents.values.withUnsafeBufferPointer { $0.baseAddress }
     }
 }

@@ -102,7 +102,7 @@ import Testing
         Obstacle(.coolDown, "and is only just not over") {
             $0.attempts = AutomaticAttempts(last: now + .milliseconds(1) + (.zero - $0.detection.coolDown))
         },
-        Obstacle(.otherExecution, "one is open") { $0.obstruction = "app-1 is open" },
+        Obstacle(.otherExecution, "one is open") { $0.otherExecution = "app-1 is open" },
         Obstacle(.simultaneousFailovers, "as many as may are being moved") { $0.simultaneousFailovers = 3 },
         Obstacle(.simultaneousFailovers, "with those that go first") {
             $0.simultaneousFailovers = 2

@@ -2,7 +2,7 @@ import Domain
 import Runbook
 
 // The gates: gathering what they look at, and choosing a target.
-extension ControllerTurn {
+extension Recovery {
     /// A move that is thought of: why, and for an open proposal that it is its own attempt.
     struct Intent {
         var application: ApplicationID
@@ -19,7 +19,7 @@ extension ControllerTurn {
 
     /// The first target that no gate denies, or else the first one with what denies it.
     func bestTarget(for intent: Intent) -> (target: RegionID?, denials: [Denial]) {
-        guard let state = machine.cluster.applications[intent.application] else {
+        guard let state = cluster.applications[intent.application] else {
             return (nil, [Denial(.plan, "there is no plan for \(intent.application)")])
         }
         let targets = intent.target.map { [$0] } ?? state.plan.targets(from: state.assignment.region)
@@ -28,29 +28,52 @@ extension ControllerTurn {
         return judged.first.map { ($0.target, $0.denials) } ?? (nil, [Denial(.plan, "the plan has no other region")])
     }
 
+    /// The target of a move that is ordered, and all that keeps it from beginning.
+    func judge(_ intent: Intent, _ state: ApplicationState) -> (target: RegionID?, denials: [Denial]) {
+        let (target, denials) = bestTarget(for: intent)
+        return (
+            target, denials + runbookDenials(intent.cause, state, to: target) + drillDenial(to: intent.cause, state)
+        )
+    }
+
+    /// While all is well, people can first remove what would leave customers without the application in the middle of the move. A
+    /// failover goes as far as it can.
+    private func runbookDenials(
+        _ cause: FailoverCause,
+        _ state: ApplicationState,
+        to target: RegionID?
+    ) -> [Denial] {
+        // Nobody is there to override what denies a drill's way home.
+        if case .failback(let order) = cause, order.drill != nil { return [] }
+        guard cause.isPlanned, state.assignment.isActivated, cause.order?.overrides.contains(.readiness) != true,
+            let scenario = state.plan.movingScenario(for: cause)
+        else { return [] }
+        return obstacles(inRunbookOf: scenario, state, to: target).map { Denial(.readiness, $0.view.summary) }
+    }
+
     private func inputs(_ intent: Intent, _ state: ApplicationState, to target: RegionID) -> GateInputs {
         let source = state.assignment.region
         let scenario = state.plan.movingScenario(for: intent.cause)
-        let moves = machine.otherMoves(than: intent.application)
-        let mostMoves = machine.settings.mostSimultaneousFailovers
+        let moves = otherMoves(than: intent.application)
+        let mostMoves = settings.mostSimultaneousFailovers
         return GateInputs(
-            hold: machine.hold(on: state),
-            freeze: machine.cluster.freeze(of: intent.application, at: now.wall),
+            hold: state.hold,
+            freeze: cluster.freeze(of: intent.application, at: now.wall),
             planDefect: planDefect(state, scenario: scenario, target: target),
             mode: scenario?.mode ?? .approval,
             isApproved: isApproved(scenario, state, to: target) || intent.isProposed,
             attempts: intent.isProposed ? AutomaticAttempts() : state.attempts,
             detection: state.plan.detection,
-            obstruction: obstruction(to: intent, state),
+            otherExecution: otherExecution(inTheWayOf: intent, state),
             simultaneousFailovers: moves,
             placesKept: moves < mostMoves ? placesKept(from: intent, state) : [],
             mostSimultaneousFailovers: mostMoves,
             application: intent.application,
             source: source,
-            sourceVerdict: machine.standingVerdict(on: source, of: intent.application),
+            sourceVerdict: watch.standingVerdict(on: source, of: intent.application),
             unfenceableDatabases: intent.cause.isPlanned
                 ? scenario.map { databases(notFencedBy: $0, in: source, state) } ?? [] : [],
-            finishingMove: machine.unfinishedMove(of: state).map { _ in state.finishingMove },
+            finishingMove: cluster.unfinishedMove(of: state).map { _ in state.finishingMove },
             target: targetState(target, from: source, state),
             loss: loss(in: target, state),
             gauges: state.plan.gauges(of: .replicationLag).map(\.id),
@@ -63,9 +86,9 @@ extension ControllerTurn {
     /// Databases that a planned move should fence but cannot. Where a region has died, the connections of its agents may look open for
     /// minutes.
     private func databases(notFencedBy scenario: Scenario, in source: RegionID, _ state: ApplicationState) -> [String] {
-        let (plan, verdict) = (state.plan, machine.standingVerdict(on: source, of: state.plan.application))
+        let (plan, verdict) = (state.plan, watch.standingVerdict(on: source, of: state.plan.application))
         let isLost = verdict == .failed || verdict == .unreachable
-        let agents = machine.agents.values.filter { agent in
+        let agents = watch.agents.values.filter { agent in
             agent.region == source
                 && (agent.isHeard(within: plan.detection.silenceAfter, at: now.instant) || !isLost && agent.isConnected)
         }
@@ -94,8 +117,8 @@ extension ControllerTurn {
 
     private func targetState(_ target: RegionID, from source: RegionID, _ state: ApplicationState) -> TargetState {
         let application = state.plan.application
-        let assessment = machine.assessment(of: target, for: application)
-        let agents = machine.agents.values.filter { $0.region == target && $0.isConnected }
+        let assessment = watch.assessment(of: target, for: application)
+        let agents = watch.agents.values.filter { $0.region == target && $0.isConnected }
         // Backups grow old because their source is gone. That must not hold the failover that it calls for
         // (failure F11).
         let failing = agents.flatMap { $0.reports(on: application, subject: target) }
@@ -103,11 +126,11 @@ extension ControllerTurn {
         let pages = failing.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
         return TargetState(
             region: target,
-            verdict: machine.standingVerdict(on: target, of: application),
+            verdict: watch.standingVerdict(on: target, of: application),
             votes: (assessment?.votes ?? []).filter { $0.region != source }.map(\.vote),
             failingChecks: Set(failing.map(\.check)).sorted(),
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
-            databasesWithoutSource: target == source ? [] : machine.databasesWithoutSource(in: target, state),
+            databasesWithoutSource: target == source ? [] : databasesWithoutSource(in: target, state),
             hasGuardian: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
             pagesNeverUp: state.plan.fencing == .lease ? pages.map(\.check).sorted() : []
         )
@@ -115,8 +138,8 @@ extension ControllerTurn {
 
     /// The source may write until its last possible lease has ended and its fence has closed.
     func loss(in target: RegionID, _ state: ApplicationState) -> LossEstimate? {
-        let isHealthy = machine.standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
-        return machine.loss(
+        let isHealthy = watch.standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
+        return watch.loss(
             in: target,
             of: state,
             mayWriteFor: isHealthy ? .zero : state.plan.longestHold,
@@ -165,10 +188,10 @@ extension AgentView {
     }
 }
 
-extension ControllerMachine {
+extension Recovery {
     /// Databases that the application's runbooks are to promote there, but that follow no other server.
     func databasesWithoutSource(in region: RegionID, _ state: ApplicationState) -> [String] {
-        let seen = agents.values.filter { $0.region == region && $0.isConnected }
+        let seen = watch.agents.values.filter { $0.region == region && $0.isConnected }
         return state.plan.promotedDatabases.filter { database in
             seen.contains { $0.followsNobody(database, of: state.plan) }
         }

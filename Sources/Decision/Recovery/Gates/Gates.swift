@@ -12,7 +12,7 @@ package struct GateInputs: Sendable {
     package var attempts: AutomaticAttempts
     package var detection: Detection
     /// The reason why another open execution of the application prevents the move; `nil` if none does.
-    package var obstruction: String?
+    package var otherExecution: String?
     package var simultaneousFailovers: Int
     /// Applications that go before this one, and are about to be moved too.
     package var placesKept: [ApplicationID]
@@ -68,7 +68,7 @@ package enum Gates {
         case .plan: inputs.planDefect
         case .mode: inputs.modeDenial
         case .coolDown: inputs.coolDownDenial
-        case .otherExecution: inputs.obstruction
+        case .otherExecution: inputs.otherExecution
         case .simultaneousFailovers: inputs.capDenial
         case .targetHealth: inputs.targetHealthDenial
         case .targetHealthier: inputs.targetHealthierDenial

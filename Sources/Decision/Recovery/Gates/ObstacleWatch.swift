@@ -26,32 +26,32 @@ private struct StandingObstacle {
 }
 
 // People are paged when a failover would not succeed: an obstacle is to be found by day, not by the failover.
-extension ControllerTurn {
+extension Recovery {
     /// Pages when healthy applications could not be failed over for a while.
     mutating func watchObstacles() {
-        guard now.instant >= machine.obstacleWatch.dueAt else { return }
-        if machine.obstacleWatch.round.isEmpty {
+        guard now.instant >= obstacleWatch.dueAt else { return }
+        if obstacleWatch.round.isEmpty {
             pageAboutObstacles()
-            machine.obstacleWatch.round = Array(machine.cluster.applications.keys)
+            obstacleWatch.round = Array(cluster.applications.keys)
         }
-        machine.obstacleWatch.dueAt = now.instant + Self.interval / max(machine.cluster.applications.count, 1)
-        if let next = machine.obstacleWatch.round.popLast(), let state = machine.cluster.applications[next] {
+        obstacleWatch.dueAt = now.instant + Self.interval / max(cluster.applications.count, 1)
+        if let next = obstacleWatch.round.popLast(), let state = cluster.applications[next] {
             look(at: state)
         }
     }
 
     private mutating func look(at state: ApplicationState) {
         let application = state.plan.application
-        let before = machine.obstacleWatch.found[application]
+        let before = obstacleWatch.found[application]
         // Of a region in trouble people know already, and a freeze is for maintenance. What is left afterwards is news then.
-        guard machine.isWell(state), machine.cluster.freeze(of: application, at: now.wall) == nil else {
-            machine.obstacleWatch.found[application] = before?.map {
+        guard watch.isWell(state), cluster.freeze(of: application, at: now.wall) == nil else {
+            obstacleWatch.found[application] = before?.map {
                 StandingObstacle(found: $0.found, since: now.instant, isNew: true)
             }
             return
         }
         let found = obstacles(toFailoverOf: state).found.filter { $0.kind.isLasting && !isKnown($0, application) }
-        machine.obstacleWatch.found[application] = found.map { obstacle in
+        obstacleWatch.found[application] = found.map { obstacle in
             let older = before?.filter { $0.found.kind == obstacle.kind } ?? []
             return StandingObstacle(
                 found: obstacle,
@@ -63,7 +63,7 @@ extension ControllerTurn {
 
     /// Whether it follows from the trouble of a region that people were paged about: of the one that a failover has left, above all.
     private func isKnown(_ obstacle: FoundObstacle, _ application: ApplicationID) -> Bool {
-        obstacle.regions.contains { machine.cluster.openIncident(about: .region($0, application)) != nil }
+        obstacle.regions.contains { cluster.openIncident(about: .region($0, application)) != nil }
     }
 
     private static var interval: Duration { .seconds(30) }
@@ -72,35 +72,35 @@ extension ControllerTurn {
 
     /// One page for all applications: they often have the same obstacle.
     private mutating func pageAboutObstacles() {
-        let found = machine.obstacleWatch.found
+        let found = obstacleWatch.found
         var news: [(application: ApplicationID, text: String)] = []
-        for application in machine.applicationsByPriority {
+        for application in cluster.applicationsByPriority {
             let standing = found[application, default: []].filter {
                 !$0.isNew && now.instant - $0.since >= Self.patience
             }
             news += standing.map { (application, "\(application): \($0.found.view.summary)") }
         }
-        news.removeAll { machine.cluster.hasTold($0.text, about: .obstacles) }
+        news.removeAll { cluster.hasTold($0.text, about: .obstacles) }
         guard news.isEmpty else { return page(about: news) }
         // A new leader has to look at them first.
-        guard let told = machine.cluster.openIncident(about: .obstacles)?.applications,
-            told.allSatisfy({ found[$0]?.isEmpty ?? (machine.cluster.applications[$0] == nil) })
+        guard let told = cluster.openIncident(about: .obstacles)?.applications,
+            told.allSatisfy({ found[$0]?.isEmpty ?? (cluster.applications[$0] == nil) })
         else { return }
         settle(.obstacles, "nothing is known that would stop one")
     }
 
     private mutating func page(about news: [(application: ApplicationID, text: String)]) {
         let what = "a failover would not succeed now"
-        let id = machine.cluster.openIncident(about: .obstacles)?.id ?? machine.cluster.nextIncident
-        if machine.cluster.incidents[id] == nil {
+        let id = cluster.openIncident(about: .obstacles)?.id ?? cluster.nextIncident
+        if cluster.incidents[id] == nil {
             record(.incident(.opened(id: id, subject: .obstacles, title: what)))
         }
-        let applications = machine.applicationsByPriority.filter { name in news.contains { $0.application == name } }
+        let applications = cluster.applicationsByPriority.filter { name in news.contains { $0.application == name } }
         for application in applications { record(.incident(.joined(id: id, application: application))) }
         record(.incident(.noted(id: id, text: news.map(\.text).joined(separator: "; "), by: nil)))
-        for channel in channels(for: applications) {
+        for channel in people.channels(for: applications) {
             let own = applications.filter {
-                machine.pagers(of: $0).contains(channel)
+                people.pagers(of: $0).contains(channel)
             }
             let lines = news.filter { own.contains($0.application) }.map(\.text)
             let more = lines.count > Self.mostLines ? ["and \(lines.count - Self.mostLines) more: holdfast ready"] : []

@@ -49,7 +49,7 @@ struct FoundObstacle: Hashable {
 }
 
 // Whether a failover of the active region would succeed now, for people who ask and for ``ObstacleWatch``.
-extension ControllerTurn {
+extension Recovery {
     func readiness(of state: ApplicationState) -> ReadinessView {
         let (target, found) = obstacles(toFailoverOf: state)
         let planned = troubleOfPlannedMoves(of: state, to: target)
@@ -67,26 +67,26 @@ extension ControllerTurn {
 
     /// Why what agents have reported does not tell yet whether a failover would succeed; `nil` if it does.
     private func doubt(about state: ApplicationState, to target: RegionID?) -> String? {
-        guard hasHeardEverybody(state.plan.detection) else {
-            return "\(machine.settings.id) has just begun to lead, and some agents may not have reported yet"
+        guard member.hasHeardEverybody(state.plan.detection) else {
+            return "\(settings.id) has just begun to lead, and some agents may not have reported yet"
         }
         let detection = state.plan.detection
         let slowest = state.plan.checks.filter(\.isVantageCritical).map { $0.every + $0.timeout }.max() ?? .zero
-        let plansSince = machine.verdicts.plansSince[state.plan.application] ?? .boot
+        let plansSince = watch.verdicts.plansSince[state.plan.application] ?? .boot
         guard now.instant - plansSince >= detection.silenceAfter + detection.confirm + slowest else {
             return "the plan is new, and some of its checks may not have run yet"
         }
         let regions = [state.assignment.region] + [target].compactMap { $0 }
-        return regions.first { machine.standingVerdict(on: $0, of: state.plan.application) == nil }
+        return regions.first { watch.standingVerdict(on: $0, of: state.plan.application) == nil }
             .map { "\($0) is not judged yet" }
     }
 
     private func notes(about state: ApplicationState) -> [String] {
-        let older = machine.olderMember.map {
+        let older = member.olderMember.map {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page tells what would stop a failover"
         }
-        return [older].compactMap { $0 } + delays(of: state) + machine.troubleOfHosts(of: state)
-            + machine.recordsThatStay(of: state)
+        return [older].compactMap { $0 } + delays(of: state) + people.troubleOfHosts(of: state)
+            + watch.recordsThatStay(of: state)
     }
 
     /// What would stop a planned move by another scenario, but not a failover.
@@ -106,7 +106,7 @@ extension ControllerTurn {
         guard scenario.mode == .automatic else { return ["\(scenario.id) asks a person first, by its mode: approval"] }
         guard let next = state.attempts.nextMayBegin(state.plan.detection), next > now.wall else { return [] }
         let region = state.assignment.region
-        let verdict = machine.standingVerdict(on: region, of: state.plan.application)
+        let verdict = watch.standingVerdict(on: region, of: state.plan.application)
         let advice =
             verdict == .failed || verdict == .unreachable
             ? "\(region) is \(verdict?.rawValue ?? "") now: run \(command)"
@@ -125,15 +125,17 @@ extension ControllerTurn {
         }
         let open = choices.first(where: \.denials.isEmpty)
         let target = (open ?? choices.first)?.target
-        if let unfinished = machine.unfinished(state) { return (target, [FoundObstacle(.unfinishedMove, unfinished)]) }
-        if let open = machine.cluster.openRecovery(of: state.plan.application), open.state.header.isMove {
+        if let unfinished = unfinished(state) { return (target, [FoundObstacle(.unfinishedMove, unfinished)]) }
+        if let open = cluster.openRecovery(of: state.plan.application), open.state.header.isMove {
             let remedy = "holdfast executions show \(open.id)"
             return (
                 target, [FoundObstacle(.gate(.otherExecution), .init("\(open.id) is not finished", remedy: remedy))]
             )
         }
         let denied = choices.flatMap { choice in choice.denials.flatMap { obstacles(by: $0, state, choice.target) } }
-        let blocks = state.plan.scenarios.first(where: \.movesRegion).map { stumblingBlocks(of: $0, state, to: target) }
+        let blocks = state.plan.scenarios.first(where: \.movesRegion).map {
+            obstacles(inRunbookOf: $0, state, to: target)
+        }
         let found =
             (open == nil ? denied : []) + silentStore() + unseen(state) + (blocks ?? []) + gapsInFences(state)
             + missingControllers(state)
@@ -143,7 +145,7 @@ extension ControllerTurn {
 
     /// What the runbook would stop at, or leave customers without the application for: the same for those who ask whether all is ready, for
     /// dry runs and for moves.
-    func stumblingBlocks(of scenario: Scenario, _ state: ApplicationState, to target: RegionID?) -> [FoundObstacle] {
+    func obstacles(inRunbookOf scenario: Scenario, _ state: ApplicationState, to target: RegionID?) -> [FoundObstacle] {
         adoptions(state) + runbookObstacles(scenario, state, in: target) + troubledRecords(state)
             + shortfalls(of: state) { $0.dns != nil }
     }
@@ -152,7 +154,7 @@ extension ControllerTurn {
     private func troubledRecords(_ state: ApplicationState) -> [FoundObstacle] {
         // Before that, records are meant to lead elsewhere.
         guard state.assignment.isActivated else { return [] }
-        return state.plan.dns.compactMap { machine.cluster.openIncident(about: .dns($0.id, state.plan.application)) }
+        return state.plan.dns.compactMap { cluster.openIncident(about: .dns($0.id, state.plan.application)) }
             .map { incident in
                 let reason = incident.headline + (incident.cause.map { ": \($0)" } ?? "")
                 return FoundObstacle(.shortfall, .init(reason, remedy: "holdfast incidents show \(incident.id)"))
@@ -170,14 +172,14 @@ extension ControllerTurn {
         }
         switch denial.gate {
         case .readiness:
-            let alone = machine.divergences(of: state, at: now.instant).filter { $0.region == target }
+            let alone = watch.divergences(of: state, at: now.instant).filter { $0.region == target }
             guard !alone.isEmpty else { return found(.init(denial.reason), in: regions) }
             return alone.flatMap { found($0.obstacle, in: regions) }
         case .targetHealth:
             return found(.init(denial.reason, remedy: target.map { "holdfast explain \($0)" }), in: regions)
         case .freeze: return found(.init(denial.reason, remedy: state.unfreezing(at: now.wall)))
         case .otherExecution:
-            let open = machine.cluster.openRecovery(of: state.plan.application)
+            let open = cluster.openRecovery(of: state.plan.application)
             return found(.init(denial.reason, remedy: open.map { "holdfast executions show \($0.id)" }))
         case .restored, .dataLoss, .plan, .mode, .coolDown, .simultaneousFailovers, .targetHealthier:
             return found(.init(denial.reason))
@@ -185,7 +187,7 @@ extension ControllerTurn {
     }
 
     private func silentStore() -> [FoundObstacle] {
-        guard let trouble = machine.undecided(at: now) else { return [] }
+        guard let trouble = watch.undecided(at: now) else { return [] }
         let reason = "nothing can be decided: \(trouble.reason), since \(trouble.since)"
         return [FoundObstacle(.store, .init(reason, remedy: "holdfast status"))]
     }
@@ -194,7 +196,7 @@ extension ControllerTurn {
     private func unseen(_ state: ApplicationState) -> [FoundObstacle] {
         guard state.plan.scenarios.contains(where: { $0.movesRegion && !$0.when.verdicts.isEmpty }) else { return [] }
         let region = state.assignment.region
-        let votes = machine.assessment(of: region, for: state.plan.application)?.votes ?? []
+        let votes = watch.assessment(of: region, for: state.plan.application)?.votes ?? []
         let (abstaining, needed) = (votes.filter { $0.vote == .abstains }, votes.count / 2 + 1)
         let seeing = votes.count - abstaining.count
         guard !votes.isEmpty, seeing < needed else { return [] }
@@ -226,13 +228,13 @@ extension ControllerTurn {
             return [target, state.assignment.region].contains(region.id) ? region : nil
         }
         (plan.scenarios, plan.checks) = ([scenario], [])
-        return Lint.obstacles(to: plan, facts: machine.lintFacts(for: plan.application))
+        return Lint.obstacles(to: plan, facts: watch.lintFacts(for: plan.application))
     }
 
     /// Where clients get around a closed fence, both sides may take writes.
     func gapsInFences(_ state: ApplicationState) -> [FoundObstacle] {
         guard state.plan.fencing != .none else { return [] }
-        return machine.agents.all { $0.isConnected && !$0.isDrained }.compactMap { agent in
+        return watch.agents.all { $0.isConnected && !$0.isDrained }.compactMap { agent in
             let fence = agent.hello?.fences.first { $0.application == state.plan.application }
             let view = fence?.gap.map { ReadinessView.Obstacle("agent \(agent.id) in \(agent.region): \($0)") }
             return view.map { FoundObstacle(.fence, $0, regions: [agent.region]) }
@@ -257,8 +259,7 @@ extension ControllerTurn {
 
     /// Without a majority outside of the region that fails, nothing can be decided.
     private func missingControllers(_ state: ApplicationState) -> [FoundObstacle] {
-        let (board, region) = (machine.board, state.assignment.region)
-        let isThere = { id in id == machine.settings.id || board.publications[id] != nil }
+        let (region, isThere) = (state.assignment.region, member.isThere)
         let left = board.controllerSet.everyone.filter { isThere($0) && board.places[$0]?.region != region }
         guard !board.controllerSet.isMajority(where: left.contains) else { return [] }
         let (all, majority) = (board.controllerSet.everyone.count, board.controllerSet.majority)
@@ -269,8 +270,8 @@ extension ControllerTurn {
 
     /// What controllers could not do for the application; people are told of it separately.
     private func shortfalls(of state: ApplicationState, where counts: (Shortfall) -> Bool) -> [FoundObstacle] {
-        machine.board.controllerSet.everyone.flatMap { controller in
-            (machine.board.publications[controller]?.shortfalls ?? [])
+        board.controllerSet.everyone.flatMap { controller in
+            (board.publications[controller]?.shortfalls ?? [])
                 .filter { $0.application == state.plan.application && $0.channel == nil && counts($0) }
                 .map { FoundObstacle(.shortfall, .init("controller \(controller): \($0.part): \($0.reason)")) }
         }
@@ -281,24 +282,16 @@ extension DivergenceView {
     var obstacle: ReadinessView.Obstacle { .init("the database in \(region) is not a standby", remedy: advice) }
 }
 
-extension ControllerMachine {
+extension Recovery {
     /// What comes before everything else where a move ended too early: no server may take writes yet that others could follow.
     func unfinished(_ state: ApplicationState) -> ReadinessView.Obstacle? {
-        unfinishedMove(of: state).map { .init("the move to \($0.target) is not finished", remedy: state.finishingMove) }
+        cluster.unfinishedMove(of: state).map {
+            .init("the move to \($0.target) is not finished", remedy: state.finishingMove)
+        }
     }
 }
 
 extension ApplicationState {
-    /// The command that runs the last move's runbook again.
-    var finishingMove: String {
-        "holdfast failover \(plan.application) --to \(assignment.region) --reason …"
-    }
-
-    /// The command that ends the freeze that holds it: its own, or that of everything.
-    func unfreezing(at time: Timestamp) -> String {
-        "holdfast unfreeze\(freeze?.isInForce(at: time) == true ? " \(plan.application)" : "") --reason …"
-    }
-
     var adoptionsToDo: [ReadinessView.Obstacle] {
         commandsToAdopt.map { .init("no move can change DNS that is not adopted", remedy: $0) }
     }

@@ -1,113 +1,61 @@
 import Domain
 
-// Readiness: any controller may lead in the next failover, so each tries regularly what it would need, and publishes failures
-// beside its verdicts. The leader notifies people.
-extension ControllerTurn {
+// Any controller may lead in the next failover, so each tries regularly what it would need, and publishes failures beside its verdicts.
+extension Watch {
     mutating func tryWhatFailoversNeed() {
-        for need in machine.readiness.takeDue(in: machine.cluster, at: now.instant) {
+        for need in needs.takeDue(in: cluster, at: now.instant) {
             switch need {
             case .dns(let application, let id):
-                guard let state = machine.cluster.applications[application], let group = state.plan.dnsGroup(id) else {
+                guard let state = cluster.applications[application], let group = state.plan.dnsGroup(id) else {
                     continue
                 }
-                orderNow(.measureDNSClock(machine.dnsTask(group, state)))
+                emitNow(.measureDNSClock(state.dnsTask(for: group)))
             case .channel(let application, let id):
-                guard let channel = machine.channel(id, of: application) else { continue }
-                orderNow(.tryChannel(application, channel))
+                guard let channel = channel(id, of: application) else { continue }
+                emitNow(.tryChannel(application, channel))
             case .rota(let application):
-                guard let communications = machine.cluster.applications[application]?.plan.communications,
+                guard let communications = cluster.applications[application]?.plan.communications,
                     let rota = communications.onCall
                 else { continue }
-                orderNow(.readRota(application, rota, communications.contacts))
+                emitNow(.readRota(application, rota, communications.contacts))
             }
         }
     }
 
-    mutating func handle(_ reading: DNSClockReading, of task: DNSTask) {
-        guard machine.cluster.applications[task.application]?.plan.dnsGroup(task.group.id) == task.group else { return }
-        let need = Readiness.Need.dns(task.application, task.group.id)
-        machine.readiness.note(reading.finding, of: need, at: now.instant)
+    mutating func noteClock(_ reading: DNSClockReading, of task: DNSTask) {
+        guard cluster.applications[task.application]?.plan.dnsGroup(task.group.id) == task.group else { return }
+        let need = Needs.Need.dns(task.application, task.group.id)
+        needs.note(reading.finding, of: need, at: now.instant)
+    }
+
+    mutating func noteRead(_ turn: Turn?, by rota: Rota, of application: ApplicationID, failure: DeliveryFailure?) {
+        guard let communications = cluster.applications[application]?.plan.communications,
+            communications.onCall == rota
+        else { return }
+        let need = Needs.Need.rota(application)
+        let unreachable = turn?.contacts.first { communications.channel(to: $0.rawValue) == nil }
+        let finding: Needs.Finding =
+            if let failure { failure.mayRetry ? .silent(failure.reason) : .fails(failure.reason) } else {
+                unreachable.map { .fails("\($0) is on call and cannot be paged: add email or channel to the contact") }
+                    ?? .works
+            }
+        needs.note(finding, of: need, at: now.instant)
+        if let end = turn?.until { needs.hasten(need, to: now.instant + max(end - now.wall, .zero)) }
     }
 
     mutating func noteTried(_ channel: Channel, of application: ApplicationID, failure: String?) {
-        guard machine.channel(channel.id, of: application) == channel else { return }
-        let finding = failure.map { Readiness.Finding.fails($0) } ?? .works
-        machine.readiness.note(finding, of: .channel(application, channel.id), at: now.instant)
+        guard self.channel(channel.id, of: application) == channel else { return }
+        let finding = failure.map { Needs.Finding.fails($0) } ?? .works
+        needs.note(finding, of: .channel(application, channel.id), at: now.instant)
     }
 
-    // MARK: Telling people
-
-    /// Pages when a controller lacks more than it did before.
-    mutating func pageAboutReadiness() {
-        if let failure = machine.readiness.untoldUpkeep {
-            machine.readiness.untoldUpkeep = nil
-            raiseOnce(.store, "the coordination store is filling up", details: [failure])
-        }
-        let controllers = machine.board.controllerSet.everyone
-        for controller in controllers {
-            guard let shortfalls = machine.board.publications[controller]?.shortfalls else { continue }
-            let subject = IncidentSubject.controller(controller)
-            let names = shortfalls.map(\.name)
-            let known = machine.readiness.known[controller]
-            machine.readiness.known[controller] = Set(names)
-            if names.isEmpty {
-                settle(subject, "it is ready for a failover again")
-            } else if !names.allSatisfy({ known?.contains($0) ?? machine.cluster.hasTold($0, about: subject) }) {
-                raise(subject, Self.title(of: controller), details: shortfalls.map(\.words))
-            }
-        }
-        for incident in machine.cluster.openIncidents {
-            guard case .controller(let controller) = incident.subject, !controllers.contains(controller) else {
-                continue
-            }
-            settle(incident.subject, "it is no longer a controller")
-        }
-    }
-
-    private static func title(of controller: ControllerID) -> String {
-        "controller \(controller) is not ready for a failover"
-    }
-
-    /// If the leader cannot use a channel, any controller that can use it reports that there.
-    mutating func speakForLeader() {
-        guard !machine.isLeader, let leader = machine.board.leader, leader != machine.settings.id else {
-            return machine.readiness.spokenFor = nil
-        }
-        guard let own = machine.readiness.shortfalls, let lacked = machine.board.publications[leader]?.shortfalls else {
-            return
-        }
-        let muted = lacked.filter { shortfall in !own.contains { $0.name == shortfall.name } }
-        let channels = muted.compactMap { shortfall in
-            let plan = machine.cluster.applications[shortfall.application]?.plan
-            return plan?.communications.staffChannels.first { $0.id == shortfall.channel }
-        }.reduce(into: [Channel]()) { if !$0.contains($1) { $0.append($1) } }
-        // The incidents of this leader contain what was sent for another one.
-        let before = machine.readiness.spokenFor.flatMap { $0.leader == leader ? $0.channels : nil } ?? []
-        guard before != channels else { return }
-        machine.readiness.spokenFor = (leader, channels)
-        let (title, key) = (Self.title(of: leader), IncidentSubject.controller(leader).deduplicationKey)
-        let news = channels.filter { !before.contains($0) }
-        let warning = "it is the leader, so other messages may not get through there either"
-        let details = muted.map(\.words) + [warning, IncidentSubject.controller(leader).lastLine(of: nil)]
-        notifyWithoutQuorum(.page, key, title, details, to: news)
-        let old = before.filter { !channels.contains($0) }
-        notifyWithoutQuorum(.resolved, key, "resolved: \(title)", ["\(leader) can send messages there again"], to: old)
-    }
-
-    mutating func noteTidied(failure: String?) {
-        machine.readiness.untoldUpkeep = failure
-        if failure == nil { settle(.store, "it has room again") }
-    }
-}
-
-extension ControllerMachine {
     fileprivate func channel(_ id: ChannelID?, of application: ApplicationID) -> Channel? {
         cluster.applications[application]?.plan.communications.channels.first { $0.id == id }
     }
 }
 
 extension DNSClockReading {
-    fileprivate var finding: Readiness.Finding {
+    fileprivate var finding: Needs.Finding {
         switch self {
         case .refused(let reason): return .fails(reason)
         case .unseen: return .silent("the name server does not answer this controller")
@@ -126,7 +74,7 @@ extension DNSClockReading {
 }
 
 /// The services that a failover may need of this controller, leader or not, and the results of trying them.
-struct Readiness: Sendable {
+struct Needs: Sendable {
     enum Need: Hashable, Comparable, Sendable {
         case dns(ApplicationID, DNSGroupID)
         case channel(ApplicationID, ChannelID)
@@ -153,12 +101,6 @@ struct Readiness: Sendable {
     private var trials: SortedDictionary<Need, Trial> = [:]
     /// The journal's position at the last plan, when everything was last begun again.
     private var plansPosition: JournalPosition?
-    /// The leader that cannot use these channels: this controller has reported that there.
-    fileprivate(set) var spokenFor: (leader: ControllerID, channels: [Channel])?
-    /// The last known problems of each controller, as the leader knows them.
-    fileprivate var known: [ControllerID: Set<String>] = [:]
-    /// Why the coordination store is not kept small, where people were not told yet.
-    fileprivate var untoldUpkeep: String?
 
     /// Often enough to find a lost key days before it matters. Failures are retried sooner, so that a fix shows quickly.
     private static let interval = Duration.seconds(300)
@@ -171,8 +113,6 @@ struct Readiness: Sendable {
         guard plansPosition != nil, trials.values.allSatisfy(\.isDecided) else { return nil }
         return trials.values.compactMap(\.shortfall)
     }
-
-    mutating func stopLeading() { (known, untoldUpkeep) = ([:], nil) }
 
     var dues: [Instant] { trials.values.map(\.due) }
 
@@ -238,7 +178,7 @@ extension Shortfall {
     var name: String { "\(application): \(part)" }
     var words: String { "\(name): \(reason)" }
 
-    fileprivate init(_ need: Readiness.Need, _ reason: String) {
+    fileprivate init(_ need: Needs.Need, _ reason: String) {
         switch need {
         case .dns(let application, let group):
             self.init(application: application, dns: group, part: "DNS \(group)", reason: reason)
@@ -248,4 +188,14 @@ extension Shortfall {
             self.init(application: application, part: "the rota of who is on call", reason: reason)
         }
     }
+}
+
+/// The clock of a group's name server, as this controller measured it.
+package enum DNSClockReading: Hashable, Sendable {
+    /// How far it is ahead of this machine's.
+    case ahead(Duration)
+    /// The server does not accept the key at all.
+    case refused(String)
+    /// It could not be asked.
+    case unseen
 }

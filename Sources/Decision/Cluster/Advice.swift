@@ -1,0 +1,61 @@
+import Domain
+
+// Words and commands that pages, refusals and views have in common.
+extension ApplicationState {
+    var failoverByHand: String { "holdfast failover \(plan.application) --reason …" }
+
+    /// For a verdict on the active region that starts no scenario.
+    func adviceWithoutScenario(on verdict: Verdict) -> String {
+        let wait =
+            "nothing happens by itself while \(assignment.region) is \(verdict.rawValue), since no scenario is for that"
+        return plan.scenarios.contains(where: \.movesRegion)
+            ? "\(wait): repair it, or move the application: \(failoverByHand)" : wait
+    }
+
+    /// What others saw under the old plan does not count (safety contract, 3.3).
+    var adviceToMove: String {
+        "other regions have not seen it up since the plan was applied, so nothing moves by itself: if it stays down, run \(failoverByHand)"
+    }
+
+    /// The command that runs the last move's runbook again.
+    var finishingMove: String {
+        "holdfast failover \(plan.application) --to \(assignment.region) --reason …"
+    }
+
+    /// The command that ends the freeze that holds it: its own, or that of everything.
+    func unfreezing(at time: Timestamp) -> String {
+        "holdfast unfreeze\(freeze?.isInForce(at: time) == true ? " \(plan.application)" : "") --reason …"
+    }
+
+    /// For each group of records that is not managed here yet.
+    var commandsToAdopt: [String] {
+        plan.dns.map(\.id).filter { !adoptedDNS.contains($0) }
+            .map { "holdfast dns adopt \(plan.application) \($0) --reason …" }
+    }
+
+    /// Why nothing is done for it since a restore.
+    var hold: String? {
+        guard isHeld else { return nil }
+        if case .declaration? = openProposal?.cause {
+            return
+                "the control plane was restored: the active region is declared, but the leases from before have to end first"
+        }
+        return
+            "the control plane was restored: say where it is active (holdfast declare \(plan.application) --active REGION)"
+    }
+}
+
+extension ExecutionHeader {
+    /// The first line of a message about it.
+    func headline(_ text: String) -> String { movingDrill == nil ? text : "Drill: \(text)" }
+}
+
+extension [ApplicationID] {
+    /// A line about these applications: their names, or how many they are where names would hide the rest.
+    func headline(_ what: String) -> String {
+        let names = count > Self.mostNames ? "\(count) applications" : map(\.rawValue).joined(separator: ", ")
+        return "\(names): \(what)"
+    }
+
+    private static var mostNames: Int { 3 }
+}

@@ -1,0 +1,103 @@
+import Domain
+
+/// A promised action, and what became of it.
+package struct ActionState: Hashable, Sendable {
+    var action: PromisedAction
+    var remindedAt: Timestamp?
+}
+
+/// How the reviews of one application's plan stand.
+package struct ReviewState: Hashable, Sendable {
+    /// The last one, or the first plan.
+    var since: Timestamp
+    var version: PlanVersion?
+    var by: OperatorName?
+    /// When customers were last without the application: that is to be learned from.
+    var outageEndedAt: Timestamp?
+    var remindedAt: Timestamp?
+    /// The infrastructure at the last review.
+    var seen: Infrastructure
+    /// What has become of it since.
+    private(set) var changes: [String] = []
+    /// When it changed; `nil` again when people have been reminded, which is done once.
+    var changedAt: Timestamp?
+
+    /// After an outage or a change of the infrastructure the plan is reviewed soon.
+    func due(every interval: Duration) -> Timestamp {
+        let lesson = outageEndedAt.flatMap { $0 > since ? $0 : nil }
+        return [lesson, changedAt].compactMap { $0.map { $0 + Self.soon } }.reduce(since + interval, min)
+    }
+
+    mutating func compare(_ present: Infrastructure, at time: Timestamp) {
+        // What was there already is no change when it is heard of first.
+        seen.equipment = seen.equipment ?? present.equipment
+        let newer = present.changes(since: seen)
+        guard newer != changes else { return }
+        changes = newer
+        changedAt = newer.isEmpty ? nil : changedAt ?? time
+    }
+
+    /// What has changed, in one line; `nil` if nothing has.
+    var news: String? {
+        guard !changes.isEmpty else { return nil }
+        let rest = changes.count - Self.mostNamed
+        let more = rest > 0 ? ["and \(rest) more: holdfast actions"] : []
+        let before = version.map { "version \($0) was reviewed" } ?? "the first plan"
+        return "changed since \(before): " + (changes.prefix(Self.mostNamed) + more).joined(separator: "; ")
+    }
+
+    private static let soon = Duration.seconds(7 * 86_400)
+    /// As many as a page can show.
+    private static let mostNamed = 10
+}
+
+/// What an application stands on, as its plan and its agents tell it. When it changes, the plan may no longer fit.
+struct Infrastructure: Hashable, Sendable {
+    var regions: [PlannedRegion]
+    var dns: [DNSGroup]
+    /// The databases, backups, parameters and services of its hosts, each with its region; `nil` until all agents have told.
+    var equipment: [String]?
+
+    /// The differences, one a line; none where it is not known what there was.
+    func changes(since old: Infrastructure) -> [String] {
+        let equipment = zip([old.equipment].compactMap { $0 }, [equipment].compactMap { $0 })
+        return Self.changes(from: old.regionsByName, to: regionsByName)
+            + Self.changes(from: old.recordsByName, to: recordsByName)
+            + equipment.flatMap { Self.changes(from: Self.named($0), to: Self.named($1)) }
+    }
+
+    private static func changes<Part: Equatable>(from old: [String: Part], to new: [String: Part]) -> [String] {
+        Set(old.keys).union(new.keys).sorted().compactMap { name in
+            guard let before = old[name] else { return "\(name) is new" }
+            guard let after = new[name] else { return "\(name) is gone" }
+            return before == after ? nil : "\(name) has changed"
+        }
+    }
+
+    private static func named(_ equipment: [String]) -> [String: Bool] {
+        Dictionary(equipment.map { ($0, true) }, uniquingKeysWith: { first, _ in first })
+    }
+
+    private var regionsByName: [String: PlannedRegion] {
+        Dictionary(regions.map { ("region \($0.id)", $0) }, uniquingKeysWith: { first, _ in first })
+    }
+
+    /// Each with its server and its values. How long it is cached is no matter of infrastructure.
+    private var recordsByName: [String: DNSGroup] {
+        let records = dns.flatMap { group in
+            group.records.map { record in
+                var (own, lasting) = (group, record)
+                lasting.ttl = .zero
+                (own.id, own.records) = ("", [lasting])
+                return ("DNS record \(record.name) \(record.type.rawValue)", own)
+            }
+        }
+        return Dictionary(records, uniquingKeysWith: { first, _ in first })
+    }
+}
+
+extension ApplicationState {
+    var infrastructure: Infrastructure {
+        Infrastructure(regions: plan.regions, dns: plan.dns, equipment: equipment)
+    }
+}

@@ -1,0 +1,143 @@
+import Domain
+import OperatorAPI
+
+/// Who is told: incidents, pages, the people on call, customers, follow-ups and objectives.
+struct People: Room {
+    enum Event {
+        case electionWon
+        case leadershipLost
+        case planApplied(channelsBefore: [ChannelID])
+        /// An operator's word on an incident.
+        case ordered(OperatorCommand, RequestNumber, by: OperatorName)
+        case found(Watch.Finding)
+        case notificationEnded(PendingNotification, failure: DeliveryFailure?)
+        case notifiedWithoutQuorum(PendingNotification, failure: DeliveryFailure?)
+        case rotaRead(ApplicationID, Rota, Turn?, failure: DeliveryFailure?)
+        case acknowledgementsSeen(SentPage, [Acknowledgement], failure: DeliveryFailure?)
+        case acknowledgedByLink(LinkAcknowledgement)
+        case storeTidied(failure: String?)
+        case certificateShown(PeerIdentity, CertificateTrouble)
+        /// A tick begins; nothing is published yet.
+        case lookBegan
+        case ticked
+        /// The leader has decided what can be decided now.
+        case decisionsEnded
+        case leaderTicked
+    }
+
+    private(set) var watch: Watch
+    var gathering = PageGathering()
+    var notifications = NotificationQueue()
+    var onCall = OnCallWatch()
+    var acknowledgements = AcknowledgementWatch()
+    /// Those that came by links, until the journal has them.
+    var linkAcknowledgements: [LinkAcknowledgement] = []
+    var controllers = ControllerPages()
+    var guardians = GuardianWatch()
+    var lapses = LapseWatch()
+    var hostWatch = HostWatch()
+    var lossWatch = LossWatch()
+    /// When this leader last looked at what agents have on their hosts.
+    var infrastructureSeenAt: Instant?
+
+    var member: Member {
+        _read { yield watch.member }
+        _modify { yield &watch.member }
+    }
+
+    init(_ member: Member) { watch = Watch(member) }
+
+    mutating func tell(watch event: Watch.Event) -> [Watch.Finding] { watch.handle(event) }
+
+    mutating func handle(_ event: Event) {
+        switch event {
+        case .electionWon:
+            notifyAgain()
+            tellCustomersAgain()
+        case .leadershipLost: stopLeading()
+        case .planApplied(let channels):
+            notifications.tryNow(at: now.instant)
+            pageChannels(besides: channels)
+        case .ordered(let command, let request, let name): changeIncident(command, for: request, by: name)
+        case .found(let finding): tellOf(finding)
+        case .notificationEnded(let pending, let failure): finish(pending, failure: failure)
+        case .notifiedWithoutQuorum(let pending, let failure): finishWithoutQuorum(pending, failure: failure)
+        case .rotaRead(let application, let rota, let turn, let failure):
+            note(turn, by: rota, of: application, failure: failure)
+        case .acknowledgementsSeen(let page, let seen, let failure): note(seen, of: page, failure: failure)
+        case .acknowledgedByLink(let acknowledgement): take(acknowledgement)
+        case .storeTidied(let failure): noteTidied(failure: failure)
+        case .certificateShown(let peer, let trouble): note(trouble, of: peer)
+        case .lookBegan: passOnLinkAcknowledgements()
+        case .ticked: review()
+        case .decisionsEnded: sendGathered()
+        case .leaderTicked: reviewAsLeader()
+        }
+    }
+
+    private mutating func tellOf(_ finding: Watch.Finding) {
+        switch finding {
+        case .twoHosts(let agent): pageAboutDouble(of: agent)
+        case .firstReport(let agent): noteFirstReport(of: agent)
+        case .fencesFoundOpen(let agent, let older): pageAboutOpenFences(of: agent, before: older)
+        case .verdictTaken(let verdict): page(about: verdict)
+        case .regionIsHealthy(let pair): settle(pair)
+        case .recordsStay(let records, let task): page(about: records, of: task)
+        case .quorumLost(let reason): pageWithoutQuorum(reason)
+        case .quorumIsBack(let trouble): noteQuorumIsBack(after: trouble)
+        case .agentGreeted, .writesWork, .hookPrinted, .hookAnswered: break
+        }
+    }
+
+    private mutating func review() {
+        speakForLeader()
+        sendWithoutQuorum()
+        watchExposure()
+        noteLapsedLeases()
+    }
+
+    private mutating func reviewAsLeader() {
+        pageAboutStore()
+        pageAboutBlindness()
+        pageAboutChecks()
+        pageAboutThinLeases()
+        pageAboutLostGuardians()
+        // These write records that a member which waits for its upgrade could not read.
+        let isReadByAll = member.olderMember == nil
+        if isReadByAll {
+            pageAboutReadiness()
+            pageAboutHosts()
+        }
+        tellProgress()
+        watchAcknowledgements()
+        if isReadByAll {
+            escalate()
+            tellCustomers()
+            watchInfrastructure()
+            remindOfFollowUps()
+        }
+        sendNotifications()
+    }
+
+    /// When time alone may next let a review come to something; now, while a page waits for a moment.
+    var nextDue: Instant {
+        let lapse = lapses.isDecided ? nil : lapses.dueAt(after: member.startedAt)
+        let due = first(of: checkDues + controllers.notifications.dues + [lapse, lossWatch.hours.dueAt])
+        guard isLeader else { return due }
+        guard guardians.thinSince == nil, gathering.pages.isEmpty,
+            watch.agents.all(where: \.isTroubled).allSatisfy(\.notRunSince.isEmpty)
+        else { return now.instant }
+        let news = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
+        let pages = news.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues
+        return min(due, first(of: pages + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
+    }
+
+    /// The next leader starts to watch these from the beginning.
+    private mutating func stopLeading() {
+        controllers.stopLeading()
+        hostWatch.stopLeading()
+        lossWatch.stopLeading()
+        (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
+        (guardians, infrastructureSeenAt) = (GuardianWatch(), nil)
+    }
+}

@@ -1,0 +1,122 @@
+import Domain
+import Runbook
+
+// Proposals: from a move that no gate denies to the votes and the commit (safety contract, 3.1 rules 0 and 4).
+extension Recovery {
+    @discardableResult
+    mutating func open(_ intent: Intent, to target: RegionID) -> ProposalNumber? {
+        guard let state = cluster.applications[intent.application], state.openProposal == nil else {
+            return nil
+        }
+        let proposal = Proposal(
+            number: state.lastProposal.next,
+            application: intent.application,
+            epoch: state.assignment.epoch,
+            source: state.assignment.region,
+            target: target,
+            cause: intent.cause,
+            proof: intent.cause.proof,
+            deadline: now.wall + state.plan.detection.proposalDeadline
+                + board.longestWaitForHandOver(of: intent.application),
+            preparation: intent.preparation
+        )
+        endDrill(of: intent.application, because: "\(intent.cause.summary) takes over")
+        record(.failover(.proposalOpened(proposal)))
+        return proposal.number
+    }
+
+    /// A proposal that may not be committed is closed, so that grants continue. A new leader that adopts one first waits for all
+    /// reports: until then it neither commits nor closes for lack of evidence.
+    mutating func review(_ proposal: Proposal) {
+        guard let state = cluster.applications[proposal.application] else { return }
+        if now.wall >= proposal.deadline {
+            return close(proposal, "it was not committed by \(proposal.deadline)")
+        }
+        let denials = denials(of: proposal, state)
+        if !denials.isEmpty {
+            guard member.hasHeardEverybody(state.plan.detection) else { return }
+            return close(proposal, denials.joined(separator: "; "))
+        }
+        let voters = board.voters(for: proposal)
+        guard board.controllerSet.isMajority(where: voters.contains) else { return }
+        commit(proposal, by: voters)
+    }
+
+    /// The gates are looked at again while a proposal is open, at the last just before the commit.
+    private func denials(of proposal: Proposal, _ state: ApplicationState) -> [String] {
+        let intent = Intent(
+            application: proposal.application,
+            cause: proposal.cause,
+            target: proposal.target,
+            isProposed: true
+        )
+        if isPlanted(.gatesAreNotSeenAgain) { return [] }
+        if case .declaration = proposal.cause { return self.denials(ofDeclaring: state) }
+        let denials = bestTarget(for: intent).denials.map(\.description)
+        guard case .scenario(let id, _) = proposal.cause else { return denials }
+        let verdicts = state.plan.scenario(id)?.when.verdicts ?? []
+        let isAgreed = board.isAgreed(
+            verdicts,
+            on: proposal.source,
+            of: proposal.application,
+            under: state.planVersion
+        )
+        if isAgreed { return denials }
+        return denials + ["a majority of the controllers no longer agrees on the verdict"]
+    }
+
+    private mutating func close(_ proposal: Proposal, _ reason: String) {
+        if isPlanted(.proposalsAreNeverClosed) { return }
+        record(.failover(.proposalClosed(application: proposal.application, number: proposal.number, reason: reason)))
+        if case .declaration = proposal.cause { return noteGivenUp(declaration: proposal, reason) }
+        let title = "move from \(proposal.source) to \(proposal.target) given up"
+        guard let drill = proposal.cause.drill else {
+            return raise(about: proposal.source, of: proposal.application, title, details: [reason])
+        }
+        raise(.drill(drill, proposal.application), "Drill: \(proposal.application): \(title)", details: [reason])
+    }
+
+    /// The epoch and the execution that follows from it are one transaction.
+    private mutating func commit(_ proposal: Proposal, by voters: [ControllerID]) {
+        if case .declaration = proposal.cause { return commit(declaration: proposal, by: voters) }
+        guard let state = cluster.applications[proposal.application],
+            var scenario = state.plan.movingScenario(for: proposal.cause)
+        else { return close(proposal, "the plan has no runbook for it any more") }
+        let loss = loss(in: proposal.target, state)
+        record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
+        if proposal.cause.order == nil, loss != nil || state.plan.mayLoseWrites { notifyOfLoss(loss, by: proposal) }
+        tellOfEndedTrip(of: state, because: proposal.cause.summary)
+        endWhatGivesWay(in: proposal.application, to: proposal.epoch.next)
+        let preparation = proposal.preparation.flatMap { cluster.executions[$0]?.state }
+        if let preparation { scenario.runbook = scenario.runbook.takingOver(preparation) }
+        start(
+            scenario,
+            for: proposal.application,
+            from: proposal.source,
+            to: proposal.target,
+            epoch: proposal.epoch.next,
+            kind: proposal.cause.order == nil ? .automatic : .manual,
+            drill: proposal.cause.drill,
+            prepared: preparation?.preparedSteps
+        )
+    }
+
+    /// People who ordered a move were told before.
+    private mutating func notifyOfLoss(_ loss: LossEstimate?, by proposal: Proposal) {
+        let subject = IncidentSubject.region(proposal.source, proposal.application)
+        guard let incident = cluster.openIncident(about: subject) else { return }
+        let cost = loss.map { "loses at most \($0.summary)" } ?? "how much it loses is unknown"
+        let text = "\(proposal.application) moves to \(proposal.target), and \(cost)"
+        record(.incident(.noted(id: incident.id, text: text, by: nil)))
+        let (application, channels) = (proposal.application, people.channels(for: proposal.application))
+        notify(.note, subject, incident.id, text, [], application: application, to: channels)
+    }
+}
+
+extension FailoverCause {
+    /// A region whose agents are heard has to confirm its fence: waiting proves nothing that an answer could not.
+    var proof: Proposal.Proof {
+        if case .scenario(_, .unreachable) = self { return .confirmationOnly }
+        return .confirmationOrWait
+    }
+}

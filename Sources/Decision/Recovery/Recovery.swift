@@ -1,0 +1,149 @@
+import Domain
+import Runbook
+
+/// What is done, by the leader: triggers, gates, proposals, executions, hooks, DNS and drills.
+struct Recovery: Room {
+    enum Event {
+        case electionWon
+        case leadershipLost
+        /// With the state of the application until then.
+        case planReplaced(ApplicationState, by: Plan)
+        case found(Watch.Finding)
+        case stepEnded(HookKey, Execution.TryResult)
+        case stepInspected(HookKey, Execution.Inspection)
+        case dnsSeen(DNSTask, DNSSight, isAfterRepair: Bool)
+        case dnsAdopted(RequestNumber, by: OperatorName, DNSAdoption, failure: String?)
+        /// The journal has the present verdicts: what may move is moved.
+        case verdictsRecorded
+        case leaderTicked
+    }
+
+    private(set) var people: People
+    var moves = WantedMoves()
+    var executions = ExecutionWakes()
+    var hooks = HookDesk()
+    var printed = PrintedLines()
+    var dnsWatch = DNSWatch()
+    var obstacleWatch = ObstacleWatch()
+
+    var watch: Watch { _read { yield people.watch } }
+    var member: Member {
+        _read { yield people.member }
+        _modify { yield &people.member }
+    }
+
+    init(_ member: Member) { people = People(member) }
+
+    mutating func tell(watch event: Watch.Event) -> [Watch.Finding] { people.tell(watch: event) }
+    mutating func tell(people event: People.Event) { people.handle(event) }
+
+    mutating func handle(_ event: Event) {
+        switch event {
+        case .electionWon:
+            endExecutionsOfEarlierLife()
+            for open in cluster.openExecutions where !isPlanted(.executionsAreNotResumed) { advance(open.id, .resumed) }
+        // The next leader begins with what the journal has.
+        case .leadershipLost:
+            (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDesk())
+            (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
+        case .planReplaced(let before, let plan):
+            tellOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
+            forgetDrills(of: before.plan, replacedBy: plan)
+            forgetDNS(of: before.plan, replacedBy: plan)
+        case .found(let finding): act(on: finding)
+        case .stepEnded(let key, let result): advance(key.execution, .ended(key, result))
+        case .stepInspected(let key, let inspection): advance(key.execution, .inspected(key, inspection))
+        case .dnsSeen(let task, let sight, let isAfterRepair): note(sight, of: task, isAfterRepair: isAfterRepair)
+        case .dnsAdopted(let request, let name, let adoption, let failure):
+            finish(adoption, for: request, by: name, failure: failure)
+        case .verdictsRecorded:
+            reviewFailovers()
+            reviewDrills()
+        case .leaderTicked: review()
+        }
+    }
+
+    private mutating func act(on finding: Watch.Finding) {
+        switch finding {
+        case .agentGreeted(let agent):
+            askAgainAboutHooks(of: agent)
+            // It may be the one that a step waits for.
+            for execution in cluster.openExecutions { advance(execution.id, .woke) }
+        case .writesWork(let application, let region): settleMovesWithoutWrites(of: application, to: region)
+        case .hookPrinted(let output): printed.add(output, after: cluster.printed[output.key.execution, default: []])
+        case .hookAnswered(let status, let agent): hear(status, from: agent)
+        case .twoHosts, .firstReport, .fencesFoundOpen, .verdictTaken, .regionIsHealthy, .recordsStay, .quorumLost,
+            .quorumIsBack:
+            break
+        }
+    }
+
+    private mutating func review() {
+        // It writes records that a member which waits for its upgrade could not read.
+        if member.olderMember == nil { watchObstacles() }
+        wakeExecutions()
+        watchHooks()
+        watchDNS()
+        thaw()
+    }
+
+    /// When time alone may next let a review come to something; now, while wall clocks, votes or people are waited for.
+    var nextDue: Instant {
+        guard isLeader else { return latestDue }
+        let waits = cluster.applications.values.contains { state in
+            state.openProposal != nil || state.freeze != nil || state.isHeld
+                || state.plan.scenarios.contains { $0.when.standing != nil }
+        }
+        guard !waits, cluster.freeze == nil else { return now.instant }
+        let steps = executions.wakes.values + hooks.inspections.values.map(\.deadline)
+        return first(of: steps + dnsWatch.dues + drillDues(at: now) + [obstacleWatch.dueAt])
+    }
+
+    /// Ends freezes whose time is over.
+    private mutating func thaw() {
+        let scopes = [nil] + cluster.applications.keys.map(Optional.some)
+        for scope in scopes {
+            guard let freeze = cluster.storedFreeze(of: scope), !freeze.isInForce(at: now.wall) else {
+                continue
+            }
+            record(.freeze(.unfrozen(application: scope, by: nil, reason: "it has expired")))
+        }
+    }
+}
+
+// All that a recovery may ask of ``People``.
+extension Recovery {
+    mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String]) {
+        people.raise(subject, title, details: details)
+    }
+
+    mutating func raiseOnce(_ subject: IncidentSubject, _ title: String, details: [String]) {
+        people.raiseOnce(subject, title, details: details)
+    }
+
+    mutating func raise(about region: RegionID, of application: ApplicationID, _ what: String, details: [String]) {
+        people.raise(about: region, of: application, what, details: details)
+    }
+
+    mutating func settle(_ subject: IncidentSubject, _ reason: String) { people.settle(subject, reason) }
+
+    mutating func put(_ subject: Question.Subject, _ text: String, for state: ApplicationState) {
+        people.put(subject, text, for: state)
+    }
+
+    mutating func notifyAbout(_ header: ExecutionHeader, _ title: String, details: [String]) {
+        people.notifyAbout(header, title, details: details)
+    }
+
+    mutating func notify(
+        _ severity: Notification.Severity,
+        _ subject: IncidentSubject,
+        _ incident: IncidentID?,
+        _ title: String,
+        _ details: [String],
+        application: ApplicationID? = nil,
+        to channels: [Channel]
+    ) {
+        people.notify(severity, subject, incident, title, details, application: application, to: channels)
+    }
+}

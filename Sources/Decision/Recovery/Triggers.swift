@@ -1,0 +1,247 @@
+import Domain
+
+/// What a leader remembers of the failovers that are wanted.
+struct WantedMoves: Sendable {
+    /// Since when each application could be moved if no places were kept for others.
+    fileprivate(set) var since: [ApplicationID: Instant] = [:]
+    /// Why each application was held when this controller last looked.
+    fileprivate var denials: [ApplicationID: [Denial]] = [:]
+
+    /// From now on a failover is wanted, unless it was already.
+    mutating func want(_ application: ApplicationID, at now: Instant) { since[application] = since[application] ?? now }
+
+    /// Whether a failover is wanted.
+    func isWanted(of application: ApplicationID) -> Bool { since[application] != nil }
+
+    /// Why the failover is held. The journal keeps the reasons from when the hold began; these have the newest figures.
+    func denials(of state: ApplicationState) -> [Denial] {
+        guard !state.heldBy.isEmpty else { return [] }
+        // Under another verdict no gate is looked at any more, and what held it may be long over.
+        if let verdict = state.verdicts[state.assignment.region],
+            !state.plan.scenarios.contains(where: { $0.when.verdicts.contains(verdict) })
+        {
+            return verdict == .healthy ? [] : [Denial(.plan, state.adviceWithoutScenario(on: verdict))]
+        }
+        guard let latest = denials[state.plan.application] else { return state.heldBy }
+        // Then people have been asked.
+        return latest.map(\.gate) == [.mode] ? [] : latest
+    }
+}
+
+// Triggers: from a verdict to the scenario that it starts, or to the reasons why that is held (safety contract, 3.2).
+extension Recovery {
+    /// Looks at all applications, those that go first by their priority first.
+    mutating func reviewFailovers() {
+        for application in cluster.applicationsByPriority { reviewFailover(of: application) }
+    }
+
+    /// Looks at one application and does the next thing that its state asks for.
+    private mutating func reviewFailover(of application: ApplicationID) {
+        guard let state = cluster.applications[application], state.assignment.epoch > 0 else { return }
+        if let proposal = state.openProposal {
+            moves.since[application] = nil
+            review(proposal)
+        } else if state.isHeld {
+            ask(whereActive: state)
+        } else {
+            reviewPreparation(of: state)
+            // The first that is triggered is the one that counts: two would deny and page in turns.
+            for scenario in state.plan.scenarios where reviewTrigger(of: scenario, for: application) { return }
+            moves.since[application] = nil
+        }
+    }
+
+    private mutating func reviewTrigger(of scenario: Scenario, for application: ApplicationID) -> Bool {
+        guard let state = cluster.applications[application], state.openProposal == nil,
+            !state.attempted.contains(scenario.id), let verdict = triggeringVerdict(of: scenario, state),
+            !(verdict == .unreachable && state.askedToFence.contains(scenario.id))
+        else { return false }
+        if let hook = missingHook(for: scenario, state) {
+            notifyOfNoRepair(scenario, state, without: hook)
+            return false
+        }
+        lookAgain()
+        if scenario.movesRegion {
+            let intent = Intent(application: application, cause: .scenario(scenario.id, verdict: verdict))
+            moves.want(application, at: now.instant)
+            makeWay(for: intent)
+            propose(intent)
+        } else {
+            startInPlace(scenario, for: state)
+        }
+        return true
+    }
+
+    /// A hook that the runbook needs in the active region and no agent there has: it would stop halfway and leave the region worse.
+    private func missingHook(for scenario: Scenario, _ state: ApplicationState) -> HookName? {
+        let agents = hookAgents(for: state.plan.application)
+        return scenario.requiredHooks.first { hook in
+            !agents.contains { $0.has(hook, in: state.assignment.region) != false }
+        }
+    }
+
+    private mutating func notifyOfNoRepair(_ scenario: Scenario, _ state: ApplicationState, without hook: HookName) {
+        let (region, application) = (state.assignment.region, state.plan.application)
+        let what = "\(scenario.id) cannot repair \(region): no agent there has the hook \(hook)"
+        guard !cluster.hasTold("\(application): \(what)", about: .region(region, application)) else { return }
+        raise(about: region, of: application, what, details: [])
+    }
+
+    /// The verdict on the active region that a majority of the controllers holds and that starts the scenario.
+    private func triggeringVerdict(of scenario: Scenario, _ state: ApplicationState) -> Verdict? {
+        let region = state.assignment.region
+        guard case .agreed(let verdict)? = watch.commonVerdict(on: region, of: state),
+            scenario.when.verdicts.contains(verdict),
+            hasStood(scenario.when, on: region, of: state.plan.application, at: now.instant)
+        else { return nil }
+        let assessment = watch.assessment(of: region, for: state.plan.application)
+        // The verdict stands until recovery is certain; but what was kept waiting must not move a region that has healed since.
+        let isOver = assessment.map { $0.hasHealed && $0.verdict != verdict } ?? false
+        let hasHealed = isOver && !isAloneInSeeingHealthy(region, state, at: now.instant)
+        if hasHealed, !isPlanted(.healedRegionsAreMoved) { return nil }
+        return scenario.when.isMet(by: verdict, failing: assessment?.failingChecks ?? []) ? verdict : nil
+    }
+
+    private mutating func propose(_ intent: Intent) {
+        let (target, denials) = bestTarget(for: intent)
+        guard let target, denials.isEmpty else { return hold(intent, target: target, denials) }
+        open(intent, to: target)
+    }
+
+    /// A recovery that moves nothing: the runbook repairs the region in place.
+    private mutating func startInPlace(_ scenario: Scenario, for state: ApplicationState) {
+        let application = state.plan.application
+        let region = state.assignment.region
+        let denials = inPlaceDenials(scenario, state)
+        if denials.map(\.gate) == [.mode] { return askToStart(scenario, state) }
+        guard denials.isEmpty else { return }
+        if let preparation = cluster.openRecovery(of: application), !preparation.state.isAborting {
+            advance(preparation.id, .abortRequested(by: nil, reason: "\(scenario.id) goes first"))
+        }
+        // What it has under way is stopped first.
+        guard cluster.openRecovery(of: application) == nil else { return }
+        start(
+            scenario,
+            for: application,
+            from: region,
+            to: region,
+            epoch: state.assignment.epoch,
+            kind: .automatic
+        )
+    }
+
+    private func inPlaceDenials(_ scenario: Scenario, _ state: ApplicationState) -> [Denial] {
+        var denials: [Denial] = []
+        if let freeze = cluster.freeze(of: state.plan.application, at: now.wall) {
+            denials.append(Denial(.freeze, "frozen by \(freeze.by): \(freeze.reason)"))
+        }
+        if scenario.mode == .approval, state.approved?.scenario != scenario.id {
+            denials.append(Denial(.mode, "the plan asks for approval"))
+        }
+        if let open = cluster.openRecovery(of: state.plan.application), open.state.header.preparing == nil {
+            denials.append(Denial(.otherExecution, "execution \(open.id) is open"))
+        }
+        return denials
+    }
+
+    private mutating func askToStart(_ scenario: Scenario, _ state: ApplicationState) {
+        let region = state.assignment.region
+        put(
+            .scenario(scenario.id, target: region),
+            "\(region) is \(state.verdicts[region]?.rawValue ?? "not well"): run \(scenario.id)?",
+            for: state
+        )
+    }
+
+    // MARK: Held
+
+    /// A denied failover is reported once, and again only when other gates deny it.
+    private mutating func hold(_ intent: Intent, target: RegionID?, _ denials: [Denial]) {
+        guard let state = cluster.applications[intent.application] else { return }
+        moves.denials[intent.application] = denials
+        if denials.map(\.gate) == [.mode], let target { return ask(intent, to: target, state) }
+        guard state.heldBy.map(\.gate) != denials.map(\.gate) else { return }
+        record(.failover(.held(application: intent.application, target: target, denials: denials)))
+        guard !waitsForItsTurn(denials, intent, state) else { return }
+        raise(
+            about: state.assignment.region,
+            of: intent.application,
+            "failover held",
+            details: denials.map(\.description) + denials.flatMap { choice(at: $0.gate, state, to: target) }
+        )
+    }
+
+    /// What a person can do about a gate, where its reason has no whole command.
+    private func choice(at gate: Denial.Gate, _ state: ApplicationState, to target: RegionID?) -> [String] {
+        switch gate {
+        case .freeze: return ["to let it move: \(state.unfreezing(at: now.wall))"]
+        case .dataLoss:
+            guard let target, databasesWithoutSource(in: target, state).isEmpty else { return [] }
+            let accepting = loss(in: target, state).map { "--accept-loss \($0.loss.withRoom)" }
+            let option = accepting ?? "--override \(GateOverride.unknownLoss.rawValue)"
+            return [
+                "if \(state.assignment.region) comes back, nothing is lost; to go on without its last writes: "
+                    + "holdfast failover \(state.plan.application) \(option) --reason …"
+            ]
+        case .otherExecution:
+            let open = cluster.openRecovery(of: state.plan.application)
+            return open.map { ["to see what is in the way: holdfast executions show \($0.id)"] } ?? []
+        case .targetHealth, .readiness: return target.map { ["to see what it lacks: holdfast explain \($0)"] } ?? []
+        case .restored, .plan, .mode, .coolDown, .simultaneousFailovers, .targetHealthier: return []
+        }
+    }
+
+    /// If a hold ends by itself in a moment, it causes no page: `explain` and `status` show it.
+    private func waitsForItsTurn(_ denials: [Denial], _ intent: Intent, _ state: ApplicationState) -> Bool {
+        denials.allSatisfy { denial in
+            switch denial.gate {
+            case .simultaneousFailovers: true
+            case .otherExecution: isGivenWay(to: intent, state)
+            // The others have reached their verdict a moment before this one.
+            case .targetHealthier: isSuspected(state.assignment.region, of: state)
+            case .coolDown: state.attempts.isPausing
+            case .restored, .freeze, .plan, .mode, .targetHealth, .dataLoss, .readiness: false
+            }
+        }
+    }
+
+    private func isSuspected(_ region: RegionID, of state: ApplicationState) -> Bool {
+        let pair = JudgedPair(application: state.plan.application, region: region)
+        return watch.verdicts.judges[pair]?.suspected(by: state.plan.detection) != nil
+    }
+
+    private mutating func ask(_ intent: Intent, to target: RegionID, _ state: ApplicationState) {
+        guard case .scenario(let scenario, let verdict) = intent.cause else { return }
+        let cost = loss(in: target, state).map { "; at most \($0.summary) would be lost" } ?? ""
+        put(
+            .scenario(scenario, target: target),
+            "\(state.assignment.region) is \(verdict.rawValue): move to \(target) by \(scenario)?\(cost)",
+            for: state
+        )
+    }
+
+    /// Whether it has judged the region healthy for so long, alone, that the others will not follow: then a gate tells people why
+    /// nothing is moved.
+    fileprivate func isAloneInSeeingHealthy(_ region: RegionID, _ state: ApplicationState, at now: Instant) -> Bool {
+        let pair = JudgedPair(application: state.plan.application, region: region)
+        guard let judge = watch.verdicts.judges[pair], judge.proven == .healthy, let since = judge.standingSince else {
+            return false
+        }
+        return now - since >= state.plan.detection.confirm
+    }
+
+    /// Whether the verdict has stood as long as the trigger asks for.
+    fileprivate func hasStood(
+        _ trigger: Trigger,
+        on region: RegionID,
+        of application: ApplicationID,
+        at now: Instant
+    ) -> Bool {
+        guard let standing = trigger.standing else { return true }
+        guard let since = watch.verdicts.judges[JudgedPair(application: application, region: region)]?.standingSince
+        else {
+            return false
+        }
+        return now - since >= standing
+    }
+}
