@@ -12,6 +12,15 @@ package struct Golden: Sendable {
         self.folder = URL(filePath: source).deletingLastPathComponent().appending(path: folder)
     }
 
+    /// Checks the Markdown table that has this head, in a page whose other text is written by hand.
+    package func check(table head: [String], _ rows: [[String]], in name: String) throws {
+        let table = ([head, head.map { _ in "---" }] + rows).map { Substring("| \($0.joined(separator: " | ")) |") }
+        var page = try String(contentsOf: folder.appending(path: name), encoding: .utf8).lines
+        let start = try #require(page.firstIndex(of: table[0]), "\(name) has no table that begins with \(table[0])")
+        page.replaceSubrange(start..<start + page[start...].prefix { $0.hasPrefix("|") }.count, with: table)
+        try check(page.joined(separator: "\n"), against: name)
+    }
+
     package func check(_ text: String, against name: String) throws {
         let file = folder.appending(path: name)
         if Self.isRewritten { try text.write(to: file, atomically: true, encoding: .utf8) }

@@ -372,3 +372,59 @@ extension HookOrder {
         return nil
     }
 }
+
+/// When one closed fence is closed again.
+struct FenceWatch: Sendable {
+    let every: Duration
+    /// When it is closed again; `nil` while it is not closed, and while it is being closed again.
+    private(set) var due: Instant?
+
+    init(every: Duration) { self.every = every }
+
+    /// Only a fence that is known to be closed is closed again: one that is being closed is never closed twice.
+    mutating func follow(_ fenceState: Guardian.FenceState?, from before: Guardian.FenceState?, at now: Instant) {
+        guard case .fenced = fenceState else {
+            due = nil
+            return
+        }
+        if case .fenced = before { return }
+        due = now + every
+    }
+
+    /// Whether to close the fence again now. Returns true only once until that attempt has ended.
+    mutating func takeTurn(at now: Instant) -> Bool {
+        guard let due, due <= now else { return false }
+        self.due = nil
+        return true
+    }
+
+    mutating func hasClosedAgain(at now: Instant) { due = now + every }
+
+    /// Retries soon: until the fence has closed, writes may be possible.
+    mutating func hasFailed(at now: Instant) { due = now + min(every, Self.pauseAfterFailure) }
+
+    private static let pauseAfterFailure = Duration.seconds(1)
+
+    mutating func bringForward(to now: Instant) { due = due.map { min($0, now) } }
+}
+
+/// How often an agent looks at other regions: as often as the controller wants that wants most.
+struct ObserverRole: Sendable {
+    /// It runs their checks only every so many times.
+    private(set) var turns = 1
+    private var isObserverUntil = Instant.boot
+
+    /// Longer than a controller takes to restart, and to hear again who is there.
+    private static let patience = Duration.seconds(60)
+
+    /// - Returns: whether it looks every time from now on, and did not before.
+    mutating func take(_ ack: ReportAck, at now: Instant) -> Bool {
+        let before = turns
+        if ack.outsideTurns <= 1 {
+            (turns, isObserverUntil) = (1, now + Self.patience)
+        } else if isObserverUntil <= now {
+            turns = min(ack.outsideTurns, ReportAck.mostOutsideTurns)
+        }
+        return turns == 1 && before > 1
+    }
+}

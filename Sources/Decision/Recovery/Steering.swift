@@ -133,19 +133,7 @@ extension Recovery {
             then holdfast agents undrain \(agent) --rejoined --reason …
             """
     }
-}
 
-extension ExecutionState {
-    /// The hook that fences a server which another one of its region replaces, if the step does that.
-    func hookThatFencesForSuccessor(_ step: StepID) -> HookName? {
-        guard header.source == header.target, let action = progress(of: step)?.step.action,
-            action.agentStep == .postgres(.fence)
-        else { return nil }
-        return action.hook
-    }
-}
-
-extension Recovery {
     /// A lease takes a majority: who stopped by plan may have left the guardian a longer grant.
     fileprivate func longestHold(of plan: Plan) -> Duration {
         let isLeftNothing = board.controllerSet.isMajority { member.isThere($0) && board.handOvers[$0] == nil }

@@ -144,12 +144,8 @@ package struct RegionJudge: Sendable {
         observe(local, vantage, at: now)
         let quorum = vantage.count / 2 + 1
         let isUpSomewhere = vantage.contains { $0.1.vote == .up }
-        let isDown = vantage.count { $0.1.vote == .down } >= quorum && !isUpSomewhere
-        let row = Row(
-            local: local,
-            isDown: isDown && !vantage.isEmpty,
-            isUpSomewhere: isUpSomewhere
-        )
+        let isDown = vantage.count { $0.1.vote == .down } >= quorum
+        let row = VerdictRow(VerdictRow.Agents(local), isUpSomewhere ? .up : isDown ? .down : .undecided)
         return Assessment(
             verdict: row.verdict,
             since: since(row, vantage: vantage.map(\.0), quorum: quorum, at: now),
@@ -183,7 +179,7 @@ package struct RegionJudge: Sendable {
     }
 
     /// The latest beginning among all that the row rests on.
-    private func since(_ row: Row, vantage: [RegionID], quorum: Int, at now: Instant) -> Instant? {
+    private func since(_ row: VerdictRow, vantage: [RegionID], quorum: Int, at now: Instant) -> Instant? {
         let downSince = vantage.compactMap { down[$0]?.since }.sorted()
         let noneUpSince = vantage.map { notUp[$0]?.since ?? now }.max() ?? now
         let vantageSince = downSince.count >= quorum ? max(downSince[quorum - 1], noneUpSince) : now
@@ -206,8 +202,23 @@ extension Assessment {
     var isWell: Bool { verdict == .healthy && isVouchedFor }
 }
 
-/// The rows of the table of verdicts (safety contract, 3.3); the first that applies decides.
-private enum Row {
+/// The table of verdicts. That of the safety contract, 3.3, is printed from it.
+enum VerdictRow {
+    /// How the region's own agents are; the first that applies.
+    enum Agents: CaseIterable {
+        case noneExpected, silent, critical, fenced, reporting
+
+        init(_ local: LocalView) {
+            self =
+                if local.expected == 0 { .noneExpected } else if local.silentSince != nil {
+                    .silent
+                } else if local.criticalSince != nil { .critical } else { local.fencedSeen ? .fenced : .reporting }
+        }
+    }
+
+    /// How other regions see it: one up, a quorum down and none up, or neither.
+    enum Vantage: CaseIterable { case up, down, undecided }
+
     case isolated
     case silentFailed
     case silentUnknown
@@ -217,18 +228,18 @@ private enum Row {
     case fencedDegraded
     case healthy
 
-    init(local: LocalView, isDown: Bool, isUpSomewhere: Bool) {
-        if local.expected == 0 {
-            self = .silentUnknown
-        } else if local.silentSince != nil {
-            self = isUpSomewhere ? .isolated : isDown ? .silentFailed : .silentUnknown
-        } else if local.criticalSince != nil {
-            self = isDown ? .criticalFailed : .criticalDegraded
-        } else if isDown {
-            self = .unreachable
-        } else {
-            self = local.fencedSeen ? .fencedDegraded : .healthy
-        }
+    init(_ agents: Agents, _ vantage: Vantage) {
+        self =
+            switch (agents, vantage) {
+            case (.noneExpected, _), (.silent, .undecided): .silentUnknown
+            case (.silent, .up): .isolated
+            case (.silent, .down): .silentFailed
+            case (.critical, .down): .criticalFailed
+            case (.critical, _): .criticalDegraded
+            case (.fenced, .down), (.reporting, .down): .unreachable
+            case (.fenced, _): .fencedDegraded
+            case (.reporting, _): .healthy
+            }
     }
 
     var verdict: Verdict {

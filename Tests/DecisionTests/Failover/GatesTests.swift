@@ -1,4 +1,5 @@
 import Domain
+import TestSupport
 import Testing
 
 @testable import Decision
@@ -6,16 +7,18 @@ import Testing
 /// The gates one by one (safety contract, 3.2): what closes each, and what a person's order passes.
 @Suite struct GatesTests {
     /// Something that closes one gate and no other.
-    struct Obstacle: CustomTestStringConvertible, Sendable {
+    struct Hindrance: CustomTestStringConvertible, Sendable {
         let gate: Denial.Gate
-        let testDescription: String
+        let when: String
         let put: @Sendable (inout GateInputs) -> Void
 
-        init(_ gate: Denial.Gate, _ description: String, _ put: @escaping @Sendable (inout GateInputs) -> Void) {
+        init(_ gate: Denial.Gate, _ when: String, _ put: @escaping @Sendable (inout GateInputs) -> Void) {
             self.gate = gate
-            testDescription = "\(gate.rawValue): \(description)"
+            self.when = when
             self.put = put
         }
+
+        var testDescription: String { "\(gate.name): \(when)" }
     }
 
     private static let now = Timestamp(milliseconds: 10_000_000)
@@ -93,42 +96,54 @@ import Testing
         )
     }
 
-    private static let obstacles: [Obstacle] = [
-        Obstacle(.restored, "the active region was not declared") { $0.hold = "say where" },
-        Obstacle(.freeze, "it is frozen") { $0.freeze = Freeze(by: "ada", reason: "audit", until: nil) },
-        Obstacle(.plan, "the plan has a defect") { $0.planDefect = "no runbook" },
-        Obstacle(.mode, "a person is to be asked") { $0.mode = .approval },
-        Obstacle(.coolDown, "there was an attempt just now") { $0.attempts = AutomaticAttempts(last: now) },
-        Obstacle(.coolDown, "and is only just not over") {
+    private static let hindrances: [Hindrance] = [
+        Hindrance(.restored, "no operator has declared the active region since a restore") { $0.hold = "say where" },
+        Hindrance(.freeze, "the application, or everything, is frozen") {
+            $0.freeze = Freeze(by: "ada", reason: "audit", until: nil)
+        },
+        Hindrance(.plan, "the plan has no runbook for the move, or the target is invalid") {
+            $0.planDefect = "no runbook"
+        },
+        Hindrance(.mode, "the scenario asks for approval, and there is none") { $0.mode = .approval },
+        Hindrance(.coolDown, "the last automatic attempt has just begun (S5)") {
+            $0.attempts = AutomaticAttempts(last: now)
+        },
+        Hindrance(.coolDown, "its `cool_down` is not quite over") {
             $0.attempts = AutomaticAttempts(last: now + .milliseconds(1) + (.zero - $0.detection.coolDown))
         },
-        Obstacle(.otherExecution, "one is open") { $0.otherExecution = "app-1 is open" },
-        Obstacle(.simultaneousFailovers, "as many as may are being moved") { $0.simultaneousFailovers = 3 },
-        Obstacle(.simultaneousFailovers, "with those that go first") {
+        Hindrance(.otherExecution, "another recovery of the application is open") {
+            $0.otherExecution = "app-1 is open"
+        },
+        Hindrance(.simultaneousFailovers, "`most_simultaneous_failovers` applications are being moved") {
+            $0.simultaneousFailovers = 3
+        },
+        Hindrance(.simultaneousFailovers, "the places that are left are kept for applications with a higher priority") {
             $0.simultaneousFailovers = 2
             $0.placesKept = ["shop"]
         },
-        Obstacle(.targetHealth, "it is not healthy") { $0.target.verdict = .degraded },
-        Obstacle(.targetHealth, "it was not judged yet") { $0.target.verdict = nil },
-        Obstacle(.targetHealth, "one region sees it down") { $0.target.votes = [.up, .down] },
-        Obstacle(.targetHealth, "no region sees it up") { $0.target.votes = [.abstains] },
-        Obstacle(.targetHealth, "no agent there can hold the lease") { $0.target.hasGuardian = false },
-        Obstacle(.targetHealthier, "the source is healthy") { $0.sourceVerdict = .healthy },
-        Obstacle(.dataLoss, "too much would be lost") { $0.recoveryPoint = .seconds(59) },
-        Obstacle(.dataLoss, "the loss is unknown") { $0.loss = nil },
-        Obstacle(.readiness, "a check of it is down") { $0.target.failingChecks = ["ready"] },
-        Obstacle(.readiness, "its database follows no other") { $0.target.databasesWithoutSource = ["main"] },
-        Obstacle(.readiness, "what would be fenced takes no writes") { $0.unfenceableDatabases = ["main"] },
+        Hindrance(.targetHealth, "the target is not `healthy`") { $0.target.verdict = .degraded },
+        Hindrance(.targetHealth, "the target is not judged yet") { $0.target.verdict = nil },
+        Hindrance(.targetHealth, "a third region sees the target down") { $0.target.votes = [.up, .down] },
+        Hindrance(.targetHealth, "no third region sees the target up") { $0.target.votes = [.abstains] },
+        Hindrance(.targetHealth, "no agent of the target can hold the lease") { $0.target.hasGuardian = false },
+        Hindrance(.targetHealthier, "the source is healthy too") { $0.sourceVerdict = .healthy },
+        Hindrance(.dataLoss, "the loss would be above the RPO") { $0.recoveryPoint = .seconds(59) },
+        Hindrance(.dataLoss, "the loss is not known, though a check measures it") { $0.loss = nil },
+        Hindrance(.readiness, "a check of the target is down") { $0.target.failingChecks = ["ready"] },
+        Hindrance(.readiness, "the target's database is no standby") { $0.target.databasesWithoutSource = ["main"] },
+        Hindrance(.readiness, "the database that a planned move would fence takes no writes") {
+            $0.unfenceableDatabases = ["main"]
+        },
     ]
 
     @Test func nothingDeniesAMoveAwayFromAFailedRegionToOneThatIsReady() {
         #expect(Gates.denials(Self.open()).isEmpty)
     }
 
-    @Test(arguments: obstacles) func eachGateIsClosedByItsOwnObstacle(obstacle: Obstacle) {
+    @Test(arguments: hindrances) func eachGateIsClosedByItsOwnHindrance(hindrance: Hindrance) {
         var inputs = Self.open()
-        obstacle.put(&inputs)
-        #expect(Gates.denials(inputs).map(\.gate) == [obstacle.gate])
+        hindrance.put(&inputs)
+        #expect(Gates.denials(inputs).map(\.gate) == [hindrance.gate])
     }
 
     /// Just after an old primary has rejoined, a moment's wait is better than an override.
@@ -142,32 +157,50 @@ import Testing
 
     @Test func everyGateIsTriedAndAllDenialsAreToldInTheirOrder() {
         var inputs = Self.open()
-        for obstacle in Self.obstacles { obstacle.put(&inputs) }
+        for hindrance in Self.hindrances { hindrance.put(&inputs) }
         #expect(Gates.denials(inputs).map(\.gate) == Denial.Gate.allCases)
     }
 
     /// Mode, cool-down, the cap and the comparison with the source are about what happens by itself.
-    @Test(arguments: obstacles) func aPersonsOrderPassesWhatIsAboutAutomaticMovesOnly(obstacle: Obstacle) {
+    @Test(arguments: hindrances) func aPersonsOrderPassesWhatIsAboutAutomaticMovesOnly(hindrance: Hindrance) {
         var inputs = Self.open(Self.order())
-        obstacle.put(&inputs)
+        hindrance.put(&inputs)
         let passed: Set<Denial.Gate> = [.mode, .coolDown, .simultaneousFailovers, .targetHealthier]
-        #expect(Gates.denials(inputs).map(\.gate) == (passed.contains(obstacle.gate) ? [] : [obstacle.gate]))
+        #expect(Gates.denials(inputs).map(\.gate) == (passed.contains(hindrance.gate) ? [] : [hindrance.gate]))
     }
 
     /// Freeze, plan and open executions are never passed over; each other gate by its own word only.
-    @Test(arguments: obstacles, GateOverride.allCases)
-    func anOverridePassesWhatItNames(obstacle: Obstacle, override: GateOverride) {
+    @Test(arguments: hindrances, GateOverride.allCases)
+    func anOverridePassesWhatItNames(hindrance: Hindrance, override: GateOverride) {
         var inputs = Self.open(Self.order([override]))
-        obstacle.put(&inputs)
+        hindrance.put(&inputs)
         let passed: Set<Denial.Gate> = [.mode, .coolDown, .simultaneousFailovers, .targetHealthier]
         let isNamed =
             switch override {
-            case .targetHealth: obstacle.gate == .targetHealth
-            case .readiness: obstacle.gate == .readiness && inputs.target.databasesWithoutSource.isEmpty
+            case .targetHealth: hindrance.gate == .targetHealth
+            case .readiness: hindrance.gate == .readiness && inputs.target.databasesWithoutSource.isEmpty
             case .oldPrimary: !inputs.target.databasesWithoutSource.isEmpty
-            case .unknownLoss: obstacle.gate == .dataLoss && inputs.loss == nil
+            case .unknownLoss: hindrance.gate == .dataLoss && inputs.loss == nil
             }
-        #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(obstacle.gate)))
+        #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(hindrance.gate)))
+    }
+
+    @Test func theHandbookHasTheTableOfGates() throws {
+        let drill = FailoverCause.switchover(OperatorOrder(by: "holdfast", reason: "", drill: "yearly"))
+        let orders =
+            [("not checked", Self.order()), ("`--accept-loss`", Self.order(accepting: .seconds(3600)))]
+            + GateOverride.allCases.map { ("`--override \($0.rawValue)`", Self.order([$0])) }
+        let rows = Self.hindrances.map { hindrance in
+            func passes(_ cause: FailoverCause) -> Bool {
+                var inputs = Self.open(cause)
+                hindrance.put(&inputs)
+                return Gates.denials(inputs).isEmpty
+            }
+            let order = orders.first { passes($0.1) }?.0 ?? "checked"
+            return ["`\(hindrance.gate.name)`", hindrance.when, passes(drill) ? "not checked" : "checked", order]
+        }
+        try Golden(below: "../../../Sources/Decision/Decision.docc")
+            .check(table: ["Gate", "Closed while", "A drill", "A person's order"], rows, in: "SafetyContract.md")
     }
 
     @Test func anAcceptedLossIsTheMostThatMayBeLost() {

@@ -85,39 +85,3 @@ extension SortedDictionary: RandomAccessCollection {
 extension SortedDictionary: Sendable where Key: Sendable, Value: Sendable {}
 extension SortedDictionary: Equatable where Value: Equatable {}
 extension SortedDictionary: Hashable where Key: Hashable, Value: Hashable {}
-
-/// A value behind one reference: copying what contains it costs the same, however much it holds.
-///
-/// It is a value like any other: a change copies it first if another copy is alive.
-@propertyWrapper
-struct Shared<Value> {
-    private final class Storage {
-        var value: Value
-        init(_ value: Value) { self.value = value }
-    }
-
-    private var storage: Storage
-
-    init(wrappedValue: Value) { storage = Storage(wrappedValue) }
-
-    var wrappedValue: Value {
-        _read { yield storage.value }
-        _modify {
-            if !isKnownUniquelyReferenced(&storage) { storage = Storage(storage.value) }
-            yield &storage.value
-        }
-    }
-}
-
-// The storage changes only while nobody else refers to it.
-extension Shared: @unchecked Sendable where Value: Sendable {}
-
-extension Shared: Equatable where Value: Equatable {
-    static func == (left: Shared, right: Shared) -> Bool {
-        left.storage === right.storage || left.wrappedValue == right.wrappedValue
-    }
-}
-
-extension Shared: Hashable where Value: Hashable {
-    func hash(into hasher: inout Hasher) { hasher.combine(wrappedValue) }
-}
