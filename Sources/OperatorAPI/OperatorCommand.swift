@@ -61,6 +61,28 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case changeControllers(ControllerChange, reason: String)
 }
 
+/// The views for operators. Every view is also the output of `--output json`.
+package enum OperatorView: Hashable, Codable, Sendable {
+    case status(StatusView)
+    case explanation(ExplanationView)
+    case agents([AgentStateView])
+    case plan(PlanView)
+    case planChange(PlanChangeView)
+    case incidents([IncidentView])
+    case incident(IncidentView)
+    case executions([ExecutionView])
+    case execution(ExecutionView, output: [OutputLine], nextOutput: Int)
+    case move(MoveView)
+    case journal([JournalRecord])
+    case controllers(ControllersView)
+    case objectives([ObjectivesView])
+    case objectivesHistory(ObjectivesHistoryView)
+    case drills([DrillView])
+    case readiness([ReadinessView])
+    case backup(BackupPage)
+    case followUps(FollowUpsView)
+}
+
 /// A change of the controller set (safety contract, 3.1 rule 7).
 package enum ControllerChange: Hashable, Codable, Sendable {
     case add([ControllerID])
@@ -118,32 +140,5 @@ package struct MoveOrder: Hashable, Codable, Sendable {
         case .switchover: .switchover(order)
         case .failback: .failback(order)
         }
-    }
-}
-
-/// A controller's answer to an operator: the outcome, one line of text, and the requested data.
-package struct OperatorAnswer: Hashable, Codable, Sendable {
-    /// The raw values are the exit codes of the command line (handbook, 4.2).
-    package enum Outcome: Int, Hashable, Codable, Sendable {
-        case done = 0
-        case failed = 1
-        case usage = 2
-        /// Refused by a safety rule.
-        case refused = 3
-        case noQuorumOrLeader = 4
-    }
-
-    package var outcome: Outcome
-    /// One line. For anything but `done`: what is wrong and what to do.
-    package var message: String
-    package var body: OperatorView?
-    /// Where the leader is, from a controller that does not lead and knows.
-    package var leader: String?
-
-    package init(_ outcome: Outcome, _ message: String, body: OperatorView? = nil, leader: String? = nil) {
-        self.outcome = outcome
-        self.message = message
-        self.body = body
-        self.leader = leader
     }
 }

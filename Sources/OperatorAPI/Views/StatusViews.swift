@@ -1,27 +1,5 @@
 import Domain
 
-/// The views for operators. Every view is also the output of `--output json`.
-package enum OperatorView: Hashable, Codable, Sendable {
-    case status(StatusView)
-    case explanation(ExplanationView)
-    case agents([AgentStateView])
-    case plan(PlanView)
-    case planChange(PlanChangeView)
-    case incidents([IncidentView])
-    case incident(IncidentView)
-    case executions([ExecutionView])
-    case execution(ExecutionView, output: [OutputLine], nextOutput: Int)
-    case move(MoveView)
-    case journal([JournalRecord])
-    case controllers(ControllersView)
-    case objectives([ObjectivesView])
-    case objectivesHistory(ObjectivesHistoryView)
-    case drills([DrillView])
-    case readiness([ReadinessView])
-    case backup(BackupPage)
-    case followUps(FollowUpsView)
-}
-
 /// The state of the whole cluster on one screen.
 package struct StatusView: Hashable, Codable, Sendable {
     package var controller: ControllerID
@@ -211,161 +189,6 @@ package struct RegionView: Hashable, Codable, Sendable {
     }
 }
 
-/// Why a region is judged as it is, for every application that it serves.
-package struct ExplanationView: Hashable, Codable, Sendable {
-    package struct Judgement: Hashable, Codable, Sendable {
-        package var application: ApplicationID
-        package var state: RegionView
-        package var isActive: Bool
-        package var evidence: [String]
-        /// The evidence that is missing for the next verdict.
-        package var missing: [String]
-
-        package init(
-            application: ApplicationID,
-            state: RegionView,
-            isActive: Bool,
-            evidence: [String],
-            missing: [String]
-        ) {
-            self.application = application
-            self.state = state
-            self.isActive = isActive
-            self.evidence = evidence
-            self.missing = missing
-        }
-    }
-
-    package var region: RegionID
-    package var judgements: [Judgement]
-
-    package init(region: RegionID, judgements: [Judgement]) {
-        self.region = region
-        self.judgements = judgements
-    }
-}
-
-/// One agent.
-package struct AgentStateView: Hashable, Codable, Sendable {
-    package var agent: AgentID
-    package var region: RegionID
-    package var isConnected: Bool
-    package var isDrained: Bool
-    package var version: String?
-    /// How long ago its last report came; `nil` if none came to this controller.
-    package var heardAgo: Duration?
-    package var loopLag: Duration?
-    package var fences: [FenceDescription]
-    package var leases: [LeaseReport]
-    package var hooks: [HookName]
-    package var checks: [CheckReport]
-
-    package init(
-        agent: AgentID,
-        region: RegionID,
-        isConnected: Bool,
-        isDrained: Bool,
-        version: String?,
-        heardAgo: Duration?,
-        loopLag: Duration?,
-        fences: [FenceDescription],
-        leases: [LeaseReport],
-        hooks: [HookName],
-        checks: [CheckReport]
-    ) {
-        self.agent = agent
-        self.region = region
-        self.isConnected = isConnected
-        self.isDrained = isDrained
-        self.version = version
-        self.heardAgo = heardAgo
-        self.loopLag = loopLag
-        self.fences = fences
-        self.leases = leases
-        self.hooks = hooks
-        self.checks = checks
-    }
-}
-
-/// An applied plan, as it was written and as it is understood.
-package struct PlanView: Hashable, Codable, Sendable {
-    package var version: PlanVersion
-    package var source: String
-    package var plan: Plan
-
-    package init(version: PlanVersion, source: String, plan: Plan) {
-        self.version = version
-        self.source = source
-        self.plan = plan
-    }
-}
-
-/// The result of applying a plan, or of its dry run.
-package struct PlanChangeView: Hashable, Codable, Sendable {
-    package var application: ApplicationID
-    package var version: PlanVersion
-    package var isApplied: Bool
-    package var findings: [String]
-
-    package init(application: ApplicationID, version: PlanVersion, isApplied: Bool, findings: [String]) {
-        self.application = application
-        self.version = version
-        self.isApplied = isApplied
-        self.findings = findings
-    }
-}
-
-/// An incident with its timeline.
-package struct IncidentView: Hashable, Codable, Sendable {
-    package struct Entry: Hashable, Codable, Sendable {
-        package var at: Timestamp
-        package var by: OperatorName?
-        package var text: String
-
-        package init(at time: Timestamp, by name: OperatorName?, text: String) {
-            at = time
-            by = name
-            self.text = text
-        }
-    }
-
-    package var id: IncidentID
-    /// The application that it is about; `nil` if it concerns several, or none.
-    package var application: ApplicationID?
-    /// All that it concerns or has concerned.
-    package var applications: [ApplicationID]
-    package var title: String
-    package var openedAt: Timestamp
-    package var acknowledgedBy: OperatorName?
-    /// Who leads the work on it: who has acknowledged it first, or took it over.
-    package var commander: OperatorName?
-    package var resolvedAt: Timestamp?
-    /// Oldest first; left out where incidents are listed.
-    package var timeline: [Entry]
-
-    package init(
-        id: IncidentID,
-        application: ApplicationID?,
-        applications: [ApplicationID]? = nil,
-        title: String,
-        openedAt: Timestamp,
-        acknowledgedBy: OperatorName?,
-        commander: OperatorName? = nil,
-        resolvedAt: Timestamp?,
-        timeline: [Entry]
-    ) {
-        self.id = id
-        self.application = application
-        self.applications = applications ?? application.map { [$0] } ?? []
-        self.title = title
-        self.openedAt = openedAt
-        self.acknowledgedBy = acknowledgedBy
-        self.commander = commander
-        self.resolvedAt = resolvedAt
-        self.timeline = timeline
-    }
-}
-
 /// A question that waits for a person, and the command that answers it.
 package struct QuestionView: Hashable, Codable, Sendable {
     package var id: QuestionID
@@ -394,15 +217,48 @@ package struct FreezeView: Hashable, Codable, Sendable {
     }
 }
 
-/// One line that a hook printed.
-package struct OutputLine: Hashable, Codable, Sendable {
-    package var step: StepID
-    package var attempt: Int
-    package var text: String
+/// How an application came to the region in which it is active.
+package struct LastMoveView: Hashable, Codable, Sendable {
+    package var execution: ExecutionID
+    package var source: RegionID
+    /// Whether a failure started it, or a person.
+    package var kind: ExecutionHeader.Kind
+    package var outcome: ExecutionOutcome
+    package var endedAt: Timestamp
 
-    package init(step: StepID, attempt: Int, text: String) {
-        self.step = step
-        self.attempt = attempt
-        self.text = text
+    package init(
+        execution: ExecutionID,
+        source: RegionID,
+        kind: ExecutionHeader.Kind,
+        outcome: ExecutionOutcome,
+        endedAt time: Timestamp
+    ) {
+        self.execution = execution
+        self.source = source
+        self.kind = kind
+        self.outcome = outcome
+        endedAt = time
+    }
+}
+
+/// A time in which nothing can be decided (safety contract, 3.5), as one controller sees it.
+package struct UndecidedView: Hashable, Codable, Sendable {
+    package var since: Timestamp
+    package var reason: String
+    /// The leader when the coordination store answered last; `nil` if there was none, or nothing is known yet.
+    package var lastLeader: ControllerID?
+    /// When it was last known to lead.
+    package var lastLeaderHeardAt: Timestamp?
+
+    package init(
+        since: Timestamp,
+        reason: String,
+        lastLeader: ControllerID? = nil,
+        lastLeaderHeardAt: Timestamp? = nil
+    ) {
+        self.since = since
+        self.reason = reason
+        self.lastLeader = lastLeader
+        self.lastLeaderHeardAt = lastLeaderHeardAt
     }
 }

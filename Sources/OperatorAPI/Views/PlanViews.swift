@@ -1,5 +1,33 @@
 import Domain
 
+/// An applied plan, as it was written and as it is understood.
+package struct PlanView: Hashable, Codable, Sendable {
+    package var version: PlanVersion
+    package var source: String
+    package var plan: Plan
+
+    package init(version: PlanVersion, source: String, plan: Plan) {
+        self.version = version
+        self.source = source
+        self.plan = plan
+    }
+}
+
+/// The result of applying a plan, or of its dry run.
+package struct PlanChangeView: Hashable, Codable, Sendable {
+    package var application: ApplicationID
+    package var version: PlanVersion
+    package var isApplied: Bool
+    package var findings: [String]
+
+    package init(application: ApplicationID, version: PlanVersion, isApplied: Bool, findings: [String]) {
+        self.application = application
+        self.version = version
+        self.isApplied = isApplied
+        self.findings = findings
+    }
+}
+
 /// One drill of a plan: how the last one went, and when the next one is due.
 package struct DrillView: Hashable, Codable, Sendable {
     /// The last run, scheduled or by order.

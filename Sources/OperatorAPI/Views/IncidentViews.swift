@@ -1,0 +1,95 @@
+import Domain
+
+/// An incident with its timeline.
+package struct IncidentView: Hashable, Codable, Sendable {
+    package struct Entry: Hashable, Codable, Sendable {
+        package var at: Timestamp
+        package var by: OperatorName?
+        package var text: String
+
+        package init(at time: Timestamp, by name: OperatorName?, text: String) {
+            at = time
+            by = name
+            self.text = text
+        }
+    }
+
+    package var id: IncidentID
+    /// The application that it is about; `nil` if it concerns several, or none.
+    package var application: ApplicationID?
+    /// All that it concerns or has concerned.
+    package var applications: [ApplicationID]
+    package var title: String
+    package var openedAt: Timestamp
+    package var acknowledgedBy: OperatorName?
+    /// Who leads the work on it: who has acknowledged it first, or took it over.
+    package var commander: OperatorName?
+    package var resolvedAt: Timestamp?
+    /// Oldest first; left out where incidents are listed.
+    package var timeline: [Entry]
+
+    package init(
+        id: IncidentID,
+        application: ApplicationID?,
+        applications: [ApplicationID]? = nil,
+        title: String,
+        openedAt: Timestamp,
+        acknowledgedBy: OperatorName?,
+        commander: OperatorName? = nil,
+        resolvedAt: Timestamp?,
+        timeline: [Entry]
+    ) {
+        self.id = id
+        self.application = application
+        self.applications = applications ?? application.map { [$0] } ?? []
+        self.title = title
+        self.openedAt = openedAt
+        self.acknowledgedBy = acknowledgedBy
+        self.commander = commander
+        self.resolvedAt = resolvedAt
+        self.timeline = timeline
+    }
+}
+
+/// What people have promised, and how the reviews of the plans stand.
+package struct FollowUpsView: Hashable, Codable, Sendable {
+    package struct Review: Hashable, Codable, Sendable {
+        package var application: ApplicationID
+        /// The applied version.
+        package var version: PlanVersion
+        /// What was reviewed last; `nil` if nothing was.
+        package var reviewedVersion: PlanVersion?
+        package var reviewedBy: OperatorName?
+        package var reviewedAt: Timestamp?
+        /// `nil` where the plan asks for no reviews.
+        package var due: Timestamp?
+        /// How the infrastructure has changed since the last review, or since the first plan; `nil` from an older controller.
+        package var changes: [String]?
+
+        package init(
+            application: ApplicationID,
+            version: PlanVersion,
+            reviewedVersion: PlanVersion?,
+            reviewedBy person: OperatorName?,
+            reviewedAt time: Timestamp?,
+            due: Timestamp?,
+            changes: [String]? = nil
+        ) {
+            self.application = application
+            self.version = version
+            self.reviewedVersion = reviewedVersion
+            reviewedBy = person
+            reviewedAt = time
+            self.due = due
+            self.changes = changes
+        }
+    }
+
+    package var actions: [PromisedAction]
+    package var reviews: [Review]
+
+    package init(actions: [PromisedAction], reviews: [Review]) {
+        self.actions = actions
+        self.reviews = reviews
+    }
+}

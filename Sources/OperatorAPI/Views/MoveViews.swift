@@ -1,0 +1,164 @@
+import Domain
+
+/// The result of a move, or of its dry run.
+package struct MoveView: Hashable, Codable, Sendable {
+    package var application: ApplicationID
+    package var source: RegionID
+    package var target: RegionID?
+    package var epoch: Epoch
+    package var isDryRun: Bool
+    package var denials: [Denial]
+    /// The steps that run, in an order in which they may.
+    package var steps: [StepID]
+    /// Those of them that run before the source is fenced; `nil` if none does.
+    package var stepsBeforeFence: [StepID]?
+    /// How far the target is behind, which is what it loses unless `waitsForLastWrite`; `nil` if no check measures it.
+    package var loss: LossEstimate?
+    /// Whether the target takes over only when it has the source's last write; `nil` from a controller that does not say.
+    package var waitsForLastWrite: Bool?
+    /// How long it may have to wait, where guardians of the source cannot be heard, for the end of what a controller that was
+    /// stopped by plan has left to them.
+    package var longestWait: Duration?
+    package var proposal: ProposalNumber?
+    /// The execution that runs the steps before the fence; the proposal follows when it has succeeded.
+    package var preparation: ExecutionID?
+
+    package init(
+        application: ApplicationID,
+        source: RegionID,
+        target: RegionID?,
+        epoch: Epoch,
+        isDryRun: Bool,
+        denials: [Denial],
+        steps: [StepID],
+        stepsBeforeFence: [StepID]? = nil,
+        loss: LossEstimate?,
+        waitsForLastWrite: Bool? = nil,
+        longestWait: Duration?,
+        proposal: ProposalNumber?,
+        preparation: ExecutionID? = nil
+    ) {
+        self.application = application
+        self.source = source
+        self.target = target
+        self.epoch = epoch
+        self.isDryRun = isDryRun
+        self.denials = denials
+        self.steps = steps
+        self.stepsBeforeFence = stepsBeforeFence
+        self.loss = loss
+        self.waitsForLastWrite = waitsForLastWrite
+        self.longestWait = longestWait
+        self.proposal = proposal
+        self.preparation = preparation
+    }
+}
+
+/// Whether a failover of an application's active region would succeed now.
+package struct ReadinessView: Hashable, Codable, Sendable {
+    /// One thing that would stop or spoil it.
+    package struct Obstacle: Hashable, Codable, Sendable {
+        package var reason: String
+        /// The command to run, or the change to make; `nil` where the reason says it.
+        package var remedy: String?
+
+        package init(_ reason: String, remedy: String? = nil) {
+            self.reason = reason
+            self.remedy = remedy
+        }
+
+        /// Both in one line.
+        package var summary: String { remedy.map { "\(reason): \($0)" } ?? reason }
+    }
+
+    package var application: ApplicationID
+    package var active: RegionID
+    /// Where it would go; `nil` if there is no such region.
+    package var target: RegionID?
+    package var isReady: Bool
+    package var obstacles: [Obstacle]
+    /// Why it cannot be told yet; `nil` if it can.
+    package var doubt: String?
+    /// What does not stop a failover but is worth knowing: why none begins by itself, and what would stop a planned move; `nil` from
+    /// controllers before this key.
+    package var notes: [String]?
+
+    package init(
+        application: ApplicationID,
+        active: RegionID,
+        target: RegionID?,
+        obstacles: [Obstacle],
+        doubt: String? = nil,
+        notes: [String] = []
+    ) {
+        self.application = application
+        self.active = active
+        self.target = target
+        self.obstacles = obstacles
+        self.doubt = doubt
+        self.notes = notes
+        isReady = obstacles.isEmpty && doubt == nil
+    }
+}
+
+/// The writes that only the database of a replaced region has, compared with the active region.
+package struct DivergenceView: Hashable, Codable, Sendable {
+    package var region: RegionID
+    /// The agent that sees it.
+    package var agent: AgentID
+    /// The agents' name for the database; `nil` if only a hook knows it.
+    package var database: String?
+    /// Where its log ends, and the one of the active region, as the databases write it.
+    package var end: String
+    package var activeEnd: String
+    package var timeline: Int
+    package var activeTimeline: Int
+    /// Where the active region's database left the other's history; `nil` if that is no longer known.
+    package var fork: String?
+    /// The most bytes that were written there after that, including those that agents write as a test.
+    package var loneBytes: UInt64?
+    /// Whether no agent can remake it, as with a managed database; `nil` if one can.
+    package var isManaged: Bool?
+
+    package init(
+        region: RegionID,
+        agent: AgentID,
+        database: String?,
+        end: String,
+        activeEnd: String,
+        timeline: Int,
+        activeTimeline: Int,
+        fork: String?,
+        loneBytes: UInt64?,
+        isManaged: Bool? = nil
+    ) {
+        self.region = region
+        self.agent = agent
+        self.database = database
+        self.end = end
+        self.activeEnd = activeEnd
+        self.timeline = timeline
+        self.activeTimeline = activeTimeline
+        self.fork = fork
+        self.loneBytes = loneBytes
+        self.isManaged = isManaged
+    }
+
+    package var summary: String {
+        let ends = "ends at \(end) on timeline \(timeline), the active one at \(activeEnd) on \(activeTimeline)"
+        let place = "the database in \(region) \(ends)"
+        guard let fork, let loneBytes else { return "\(place); it is no longer known where they parted" }
+        let lone = loneBytes == 0 ? "nothing was" : "at most \(loneBytes) bytes were"
+        return "\(place); they parted at \(fork), and \(lone) written only in \(region) since"
+    }
+
+    /// How it becomes a standby; always the same for one database.
+    package var advice: String {
+        if isManaged == true { return "replace the database in \(region) by a new replica of the active one" }
+        guard let database else { return "make the database in \(region) a standby of the active one" }
+        return "on the host of \(agent): holdfast-agent database rejoin \(database) --config /etc/holdfast/agent.yaml"
+    }
+
+    /// Both in one line.
+    package var note: String { "\(summary); \(advice)" }
+}

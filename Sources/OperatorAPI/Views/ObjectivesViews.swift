@@ -1,0 +1,186 @@
+import Domain
+
+/// The possible data loss of one application's active region, compared with the objectives of its plan.
+package struct ObjectivesView: Hashable, Codable, Sendable {
+    /// A region that the application could move to.
+    package struct Target: Hashable, Codable, Sendable {
+        package var region: RegionID
+        /// The data loss if the active region failed now; `nil` if unknown.
+        package var loss: LossEstimate?
+
+        package init(region: RegionID, loss: LossEstimate?) {
+            self.region = region
+            self.loss = loss
+        }
+    }
+
+    package var application: ApplicationID
+    package var active: RegionID
+    package var objectives: Objectives
+    /// Whether anything measures what would be lost.
+    package var isLossMeasured: Bool
+    package var targets: [Target]
+    /// From the loss of the region until clients are directed to the other; `nil` if there is no upper bound.
+    package var recovery: RecoveryView?
+    /// Databases of regions that were replaced and do not follow the active one.
+    package var divergences: [DivergenceView]
+
+    package init(
+        application: ApplicationID,
+        active: RegionID,
+        objectives: Objectives,
+        isLossMeasured: Bool,
+        targets: [Target],
+        recovery: RecoveryView?,
+        divergences: [DivergenceView] = []
+    ) {
+        self.application = application
+        self.active = active
+        self.objectives = objectives
+        self.isLossMeasured = isLossMeasured
+        self.targets = targets
+        self.recovery = recovery
+        self.divergences = divergences
+    }
+}
+
+/// How one application has kept its objectives.
+package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
+    /// A move that has ended, or a region that was repaired in place (`source` is `target`), and the time since the trouble, or the
+    /// order, that started it.
+    package struct Recovery: Hashable, Codable, Sendable {
+        package var execution: ExecutionID
+        package var kind: ExecutionHeader.Kind
+        /// The drill that it was part of; `nil` for all others.
+        package var drill: DrillID?
+        package var source: RegionID
+        package var target: RegionID
+        /// When the first bad sign of its source was seen, or, without one, when the move was ordered.
+        package var began: Timestamp
+        /// Up to the end of its runbook; in place, until the region was healthy.
+        package var took: Duration
+
+        package init(
+            execution: ExecutionID,
+            kind: ExecutionHeader.Kind,
+            drill: DrillID? = nil,
+            source: RegionID,
+            target: RegionID,
+            began: Timestamp,
+            took: Duration
+        ) {
+            self.execution = execution
+            self.kind = kind
+            self.drill = drill
+            self.source = source
+            self.target = target
+            self.began = began
+            self.took = took
+        }
+    }
+
+    package var application: ApplicationID
+    package var objectives: Objectives
+    /// The newest first.
+    package var days: [ExposureDay]
+    /// The newest first.
+    package var recoveries: [Recovery]
+
+    package init(
+        application: ApplicationID,
+        objectives: Objectives,
+        days: [ExposureDay],
+        recoveries: [Recovery]
+    ) {
+        self.application = application
+        self.objectives = objectives
+        self.days = days
+        self.recoveries = recoveries
+    }
+}
+
+/// The data loss that a failure of one application's active region would have caused on one day of UTC.
+package struct ExposureDay: Hashable, Codable, Sendable {
+    package enum Hour: String, Hashable, Codable, Sendable {
+        /// Within the objective whenever it was looked at.
+        case kept
+        /// More than the plan allows, for a while at least.
+        case exceeded
+        /// Unknown, for a while at least.
+        case unknown
+        /// Not looked at, or yet to come.
+        case unwatched
+    }
+
+    package var start: Timestamp
+    /// All 24.
+    package var hours: [Hour]
+    /// The largest possible loss of writes, in time; `nil` if it was never known.
+    package var worst: Duration?
+    package var exceeded: Duration
+    package var unknown: Duration
+    /// How long it was looked at.
+    package var watched: Duration
+
+    package init(
+        start: Timestamp,
+        hours: [Hour] = Array(repeating: .unwatched, count: 24),
+        worst: Duration? = nil,
+        exceeded: Duration = .zero,
+        unknown: Duration = .zero,
+        watched: Duration = .zero
+    ) {
+        self.start = start
+        self.hours = hours
+        self.worst = worst
+        self.exceeded = exceeded
+        self.unknown = unknown
+        self.watched = watched
+    }
+}
+
+/// The duration of a recovery from the loss of a region: the expected and the longest. The time that people take is
+/// left out.
+package struct RecoveryView: Hashable, Codable, Sendable {
+    /// A step on the longest way through the runbook.
+    package struct Step: Hashable, Codable, Sendable {
+        package var step: StepID
+        package var takes: Duration
+        /// Whether it took so long when it last succeeded; else it has never run, and this is its limit.
+        package var isMeasured: Bool
+
+        package init(step: StepID, takes: Duration, isMeasured: Bool) {
+            self.step = step
+            self.takes = takes
+            self.isMeasured = isMeasured
+        }
+    }
+
+    /// All that follows, together.
+    package var expected: Duration
+    /// The longest time until the loss is certain and the old side cannot write any more.
+    package var detection: Duration
+    /// In the order in which they run.
+    package var steps: [Step]
+    /// How long resolvers may remember the old address.
+    package var cached: Duration
+    /// An upper bound, with every try of every step.
+    package var longest: Duration
+    package var waitsForPeople: Bool
+
+    package init(
+        expected: Duration,
+        detection: Duration,
+        steps: [Step],
+        cached: Duration,
+        longest: Duration,
+        waitsForPeople: Bool
+    ) {
+        self.expected = expected
+        self.detection = detection
+        self.steps = steps
+        self.cached = cached
+        self.longest = longest
+        self.waitsForPeople = waitsForPeople
+    }
+}

@@ -1,0 +1,141 @@
+import Domain
+
+/// Why a region is judged as it is, for every application that it serves.
+package struct ExplanationView: Hashable, Codable, Sendable {
+    package struct Judgement: Hashable, Codable, Sendable {
+        package var application: ApplicationID
+        package var state: RegionView
+        package var isActive: Bool
+        package var evidence: [String]
+        /// The evidence that is missing for the next verdict.
+        package var missing: [String]
+
+        package init(
+            application: ApplicationID,
+            state: RegionView,
+            isActive: Bool,
+            evidence: [String],
+            missing: [String]
+        ) {
+            self.application = application
+            self.state = state
+            self.isActive = isActive
+            self.evidence = evidence
+            self.missing = missing
+        }
+    }
+
+    package var region: RegionID
+    package var judgements: [Judgement]
+
+    package init(region: RegionID, judgements: [Judgement]) {
+        self.region = region
+        self.judgements = judgements
+    }
+}
+
+/// One agent.
+package struct AgentStateView: Hashable, Codable, Sendable {
+    package var agent: AgentID
+    package var region: RegionID
+    package var isConnected: Bool
+    package var isDrained: Bool
+    package var version: String?
+    /// How long ago its last report came; `nil` if none came to this controller.
+    package var heardAgo: Duration?
+    package var loopLag: Duration?
+    package var fences: [FenceDescription]
+    package var leases: [LeaseReport]
+    package var hooks: [HookName]
+    package var checks: [CheckReport]
+
+    package init(
+        agent: AgentID,
+        region: RegionID,
+        isConnected: Bool,
+        isDrained: Bool,
+        version: String?,
+        heardAgo: Duration?,
+        loopLag: Duration?,
+        fences: [FenceDescription],
+        leases: [LeaseReport],
+        hooks: [HookName],
+        checks: [CheckReport]
+    ) {
+        self.agent = agent
+        self.region = region
+        self.isConnected = isConnected
+        self.isDrained = isDrained
+        self.version = version
+        self.heardAgo = heardAgo
+        self.loopLag = loopLag
+        self.fences = fences
+        self.leases = leases
+        self.hooks = hooks
+        self.checks = checks
+    }
+}
+
+/// The controllers: the leader, the members, and the progress of a change.
+package struct ControllersView: Hashable, Codable, Sendable {
+    /// The role of a controller in the set.
+    package enum Role: String, Hashable, Codable, Sendable {
+        case member
+        /// In the new set of a change only.
+        case joining
+        /// In the old set of a change only.
+        case leaving
+        /// It runs and grants, but has no say.
+        case outside
+    }
+
+    package struct Entry: Hashable, Codable, Sendable {
+        package var id: ControllerID
+        package var role: Role
+        /// It publishes what it sees, so it runs and reaches the store.
+        package var isThere: Bool
+        /// The applications for whose open proposals its vote stands.
+        package var votes: [ApplicationID]
+        /// Whether it has recorded that all its grants under the old set alone have ended; `nil` if it need not.
+        package var hasEndedOldGrants: Bool?
+
+        package init(id: ControllerID, role: Role, isThere: Bool, votes: [ApplicationID], hasEndedOldGrants: Bool?) {
+            self.id = id
+            self.role = role
+            self.isThere = isThere
+            self.votes = votes
+            self.hasEndedOldGrants = hasEndedOldGrants
+        }
+    }
+
+    /// The controller that answers, and its process.
+    package var asked: ControllerID
+    package var process: ProcessNumber
+    package var leader: ControllerID?
+    package var leaderSince: Timestamp?
+    package var term: Term
+    /// The last record of the journal.
+    package var position: JournalPosition
+    package var setVersion: ControllerSetVersion
+    package var controllers: [Entry]
+
+    package init(
+        asked: ControllerID,
+        process: ProcessNumber,
+        leader: ControllerID?,
+        leaderSince: Timestamp?,
+        term: Term,
+        position: JournalPosition,
+        setVersion: ControllerSetVersion,
+        controllers: [Entry]
+    ) {
+        self.asked = asked
+        self.process = process
+        self.leader = leader
+        self.leaderSince = leaderSince
+        self.term = term
+        self.position = position
+        self.setVersion = setVersion
+        self.controllers = controllers
+    }
+}
