@@ -261,7 +261,9 @@ package actor Controller {
     private func handle(_ request: OperatorRequest) async {
         let number = requests.enter(request.id)
         do {
-            switch try OperatorJSON.command(from: request.body) {
+            let command = try OperatorJSON.command(from: request.body)
+            requests.note(command.names, of: number)
+            switch command {
             case .journal(let after, let limit, let kinds):
                 await showJournal(after: after, limit: limit, to: kinds, for: number)
             case .backup(let after): await showBackup(after: after, for: number)
@@ -331,9 +333,11 @@ package actor Controller {
     }
 
     func reply(_ answer: OperatorAnswer, to number: RequestNumber) {
-        guard let id = requests.take(number) else { return }
+        guard let request = requests.take(number) else { return }
+        var answer = answer
+        machine?.cluster.pointOutUnknownName(among: request.names, in: &answer)
         // Of ten thousand agents it is a second's work, in which others would wait for their answers.
-        if machine != nil, case .agents = answer.body { return jobs.add(.answer(id, answer)) }
-        ports.gateway.answer(id, with: OperatorJSON.body(of: answer))
+        if machine != nil, case .agents = answer.body { return jobs.add(.answer(request.id, answer)) }
+        ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
     }
 }

@@ -1,7 +1,5 @@
 import Domain
 
-
-
 /// A controller's answer to an operator: the outcome, one line of text, and the requested data.
 package struct OperatorAnswer: Hashable, Codable, Sendable {
     /// The raw values are the exit codes of the command line (handbook, 4.2).
@@ -20,11 +18,47 @@ package struct OperatorAnswer: Hashable, Codable, Sendable {
     package var body: OperatorView?
     /// Where the leader is, from a controller that does not lead and knows.
     package var leader: String?
+    /// Which name in a refused command is wrong, and which was probably meant. People read this line in place of ``message``.
+    /// `nil` if all names are right, and from controllers before this key.
+    package var unknownName: String?
 
     package init(_ outcome: Outcome, _ message: String, body: OperatorView? = nil, leader: String? = nil) {
         self.outcome = outcome
         self.message = message
         self.body = body
         self.leader = leader
+    }
+}
+
+/// What `--output json` prints of an order, and of everything that failed.
+package struct ActionReport: Encodable {
+    private let outcome: String
+    private let message: String
+    private let view: UnwrappedView?
+
+    package init(outcome: OperatorAnswer.Outcome, message: String, view: OperatorView?) {
+        self.outcome = outcome.name
+        self.message = message
+        self.view = view.map(UnwrappedView.init)
+    }
+}
+
+/// A view without the envelope that says which one it is: the caller knows.
+private struct UnwrappedView: Encodable {
+    let view: OperatorView
+
+    func encode(to encoder: any Encoder) throws { try view.content.encode(to: encoder) }
+}
+
+extension OperatorAnswer.Outcome {
+    /// Its name in the output of `--output json`.
+    fileprivate var name: String {
+        switch self {
+        case .done: "done"
+        case .failed: "failed"
+        case .usage: "usage"
+        case .refused: "refused"
+        case .noQuorumOrLeader: "noQuorumOrLeader"
+        }
     }
 }

@@ -1,5 +1,8 @@
 import Domain
 
+// All that operators can ask and order. A new question is a case of `OperatorCommand` with its line in `nature`, a member of
+// `OperatorQuestion`, and a case of `OperatorView` with its line in `content`. All three are in this file.
+
 /// An operator's command to a controller. The certificate tells who the operator is.
 ///
 /// On the wire it is one JSON document, carried by `chunk` frames (handbook, 4.1).
@@ -59,6 +62,99 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case backup(after: JournalPosition)
     case controllers
     case changeControllers(ControllerChange, reason: String)
+
+    /// Whether it only asks and changes nothing, so that it may be repeated at another controller.
+    package var isQuestion: Bool { !nature.changes }
+
+    /// What it names that has to be there, the wider first.
+    package var names: [CommandName] { nature.names.compactMap { $0 } }
+
+    private var nature: (changes: Bool, names: [CommandName?]) {
+        switch self {
+        case .status, .agents, .ready, .objectives, .incidents, .followUps, .executions, .drills, .journal, .backup,
+            .controllers:
+            (changes: false, names: [])
+        case .explain(let region): (changes: false, names: [.region(region, of: nil)])
+        case .objectivesHistory(let application): (changes: false, names: [.application(application)])
+        case .showPlan(let application, let version):
+            (changes: false, names: [.application(application), version.map { .version($0, of: application) }])
+        case .incident(let id): (changes: false, names: [.incident(id)])
+        case .execution(let id, _): (changes: false, names: [.execution(id)])
+
+        case .applyPlan(_, _, _, let dryRun): (changes: !dryRun, names: [])
+        case .move(let order): (changes: !order.dryRun, names: order.names)
+
+        case .finishAction, .changeControllers: (changes: true, names: [])
+        case .acknowledge(let id), .note(let id, _), .resolve(let id, _), .handOver(let id, _):
+            (changes: true, names: [.incident(id)])
+        case .promise(_, _, _, let incident, let application):
+            (changes: true, names: [incident.map(CommandName.incident), application.map(CommandName.application)])
+        case .reviewPlan(let application, _): (changes: true, names: [.application(application)])
+        case .abort(let id, _): (changes: true, names: [.execution(id)])
+        case .retry(let id, let step, _), .skip(let id, let step, _):
+            (changes: true, names: [.execution(id), .step(step, of: id)])
+        case .drill(let drill, let application, _):
+            (changes: true, names: [.application(application), .drill(drill, of: application)])
+        case .answer(let question, _, _): (changes: true, names: [.question(question)])
+        case .freeze(let application, _, _), .unfreeze(let application, _), .testChannel(_, let application):
+            (changes: true, names: [application.map(CommandName.application)])
+        case .drain(let agent, _), .undrain(let agent, _, _): (changes: true, names: [.agent(agent)])
+        case .declare(let application, let region, _):
+            (changes: true, names: [.application(application), .region(region, of: application)])
+        case .adoptDNS(let application, let group, _, _):
+            (changes: true, names: [.application(application), .group(group, of: application)])
+        }
+    }
+}
+
+/// A question to the controllers, with the type of its answer.
+package struct OperatorQuestion<Answer: Sendable>: Sendable {
+    package let command: OperatorCommand
+
+    private init(_ command: OperatorCommand) { self.command = command }
+
+    /// The view that was asked for; `nil` if the answer has none, or another one, as from another version.
+    package func view(in answer: OperatorAnswer) -> Answer? { answer.body?.content as? Answer }
+
+    package static var status: OperatorQuestion<StatusView> { .init(.status) }
+    package static var controllers: OperatorQuestion<ControllersView> { .init(.controllers) }
+    package static var agents: OperatorQuestion<[AgentStateView]> { .init(.agents) }
+    package static var objectives: OperatorQuestion<[ObjectivesView]> { .init(.objectives) }
+    package static var ready: OperatorQuestion<[ReadinessView]> { .init(.ready) }
+    package static var executions: OperatorQuestion<[ExecutionView]> { .init(.executions) }
+    package static var drills: OperatorQuestion<[DrillView]> { .init(.drills) }
+
+    package static func explain(_ region: RegionID) -> OperatorQuestion<ExplanationView> { .init(.explain(region: region)) }
+
+    package static func objectivesHistory(_ application: ApplicationID) -> OperatorQuestion<ObjectivesHistoryView> {
+        .init(.objectivesHistory(application))
+    }
+
+    package static func plan(of application: ApplicationID, version: PlanVersion? = nil) -> OperatorQuestion<PlanView> {
+        .init(.showPlan(application: application, version: version))
+    }
+
+    package static func incidents(includeResolved: Bool) -> OperatorQuestion<[IncidentView]> {
+        .init(.incidents(includeResolved: includeResolved))
+    }
+
+    package static func followUps(includeDone: Bool) -> OperatorQuestion<FollowUpsView> {
+        .init(.followUps(includeDone: includeDone))
+    }
+
+    package static func incident(_ id: IncidentID) -> OperatorQuestion<IncidentView> { .init(.incident(id)) }
+
+    package static func execution(_ id: ExecutionID, outputFrom: Int) -> OperatorQuestion<ExecutionProgress> {
+        .init(.execution(id, outputFrom: outputFrom))
+    }
+
+    package static func journal(after position: JournalPosition, limit: Int) -> OperatorQuestion<[JournalRecord]> {
+        .init(.journal(after: position, limit: limit, kinds: JournalKinds.newest))
+    }
+
+    package static func backup(after position: JournalPosition) -> OperatorQuestion<BackupPage> {
+        .init(.backup(after: position))
+    }
 }
 
 /// The views for operators. Every view is also the output of `--output json`.
@@ -81,6 +177,31 @@ package enum OperatorView: Hashable, Codable, Sendable {
     case readiness([ReadinessView])
     case backup(BackupPage)
     case followUps(FollowUpsView)
+
+    /// The value in it.
+    var content: any Encodable & Sendable {
+        switch self {
+        case .status(let view): view
+        case .explanation(let view): view
+        case .agents(let views): views
+        case .plan(let view): view
+        case .planChange(let view): view
+        case .incidents(let views): views
+        case .incident(let view): view
+        case .executions(let views): views
+        case .execution(let view, let output, let next):
+            ExecutionProgress(view: view, output: output, nextOutput: next)
+        case .move(let view): view
+        case .journal(let records): records
+        case .controllers(let view): view
+        case .objectives(let views): views
+        case .objectivesHistory(let view): view
+        case .drills(let views): views
+        case .readiness(let views): views
+        case .backup(let page): page
+        case .followUps(let view): view
+        }
+    }
 }
 
 /// A change of the controller set (safety contract, 3.1 rule 7).
@@ -126,6 +247,8 @@ package struct MoveOrder: Hashable, Codable, Sendable {
         self.overrides = overrides
         self.dryRun = dryRun
     }
+
+    fileprivate var names: [CommandName?] { [.application(application), target.map { .region($0, of: application) }] }
 
     package func cause(by name: OperatorName, for drill: DrillID? = nil) -> FailoverCause {
         let order = OperatorOrder(

@@ -83,56 +83,34 @@ struct ExitCodeTests {
     }
 
     @Test(arguments: [
-        ("explain nowhere", "holdfast status"), ("incidents show inc-9", "holdfast incidents --all"),
-        ("executions show x-9", "holdfast executions"), ("executions follow x-9", "holdfast executions"),
-        ("plan show nothing", "holdfast status"),
+        "explain east", "incidents show inc-9", "executions follow x-9", "plan show nothing",
+        "failover pritnapp --reason x", "agents drain ee1 --reason x", "drill run printapp restroe",
     ])
-    func unknownNameIsReportedWithTheCommandThatListsThem(line: String, advice: String) async throws {
-        let bench = try Bench([FakeController { _ in OperatorAnswer(.usage, "there is no such thing here") }])
-        let run = try await bench.runAsOperator(line.split(separator: " ").map(String.init))
-        #expect(run.code == 2)
-        #expect(run.error.contains(advice), "\(run.error)")
-    }
-
-    @Test(arguments: [
-        ("failover pritnapp --reason x", #"there is no application "pritnapp"; did you mean "printapp"?"#),
-        ("ready pritnapp", #"there is no application "pritnapp"; did you mean "printapp"?"#),
-        ("freeze shop --reason x", #"there is no application "shop"; write printapp"#),
-        (
-            "failover printapp --to us-wset-2 --reason x",
-            #"printapp has no region "us-wset-2"; did you mean "us-west-2"?"#
-        ),
-        ("explain east", #"there is no region "east"; did you mean "us-east-1"?"#),
-        ("agents drain ee1 --reason x", #"there is no agent "ee1"; did you mean "e1"?"#),
-        ("executions show pritnapp-7", #"there is no execution "pritnapp-7"; did you mean "printapp-7"?"#),
-        ("executions abort printapp-8 --reason x", #""printapp-8"; holdfast executions lists them"#),
-        (
-            "executions retry printapp-7 redploy --reason x",
-            #"printapp-7 has no step "redploy"; did you mean "redeploy"?"#
-        ),
-        ("incidents ack icn-12", #"there is no incident "icn-12"; did you mean "inc-12"?"#),
-        ("approve q-8", #"there is no open question "q-8"; holdfast status lists them"#),
-        ("drill run printapp restroe", #"printapp has no drill "restroe"; did you mean "restore"?"#),
-    ])
-    func aMisspeltNameIsAnsweredWithTheRightOne(line: String, message: String) async throws {
-        let controller = FakeController { command in
-            let view: OperatorView? =
-                switch command {
-                case .status: .status(Samples.trouble)
-                case .ready:
-                    .readiness([ReadinessView(application: "printapp", active: "a", target: "b", obstacles: [])])
-                case .agents: .agents(Samples.agents)
-                case .executions: .executions([Samples.execution()])
-                case .execution("printapp-7", _): .execution(Samples.execution(), output: [], nextOutput: 0)
-                case .incidents: .incidents([Samples.incident])
-                case .drills: .drills(Samples.drills)
-                default: nil
-                }
-            return view.map { OperatorAnswer(.done, "", body: $0) } ?? OperatorAnswer(.usage, "there is no such thing")
+    func wrongNameIsReportedWithoutAskingAgain(line: String) async throws {
+        let controller = FakeController { _ in
+            var answer = OperatorAnswer(.usage, "not found")
+            answer.unknownName = "did you mean another?"
+            return answer
         }
         let run = try await Bench([controller]).runAsOperator(line.split(separator: " ").map(String.init))
         #expect(run.code == 2)
-        #expect(run.error.contains(message), "\(run.error)")
+        #expect(run.error.contains("did you mean another?") && !run.error.contains("not found"), "\(run.error)")
+        #expect(controller.asked.count == 1)
+    }
+
+    @Test func refusalOfAnOlderControllerIsShownAsItIs() async throws {
+        let controller = FakeController { _ in OperatorAnswer(.usage, "there is no such incident") }
+        let run = try await Bench([controller]).runAsOperator(["incidents", "ack", "inc-9"])
+        #expect(run.code == 2)
+        #expect(run.error.contains("there is no such incident"), "\(run.error)")
+    }
+
+    @Test func misspeltApplicationIsLookedForInTheAnswer() async throws {
+        let view = ReadinessView(application: "printapp", active: "a", target: "b", obstacles: [])
+        let controller = FakeController { _ in OperatorAnswer(.done, "", body: .readiness([view])) }
+        let run = try await Bench([controller]).runAsOperator(["ready", "pritnapp"])
+        #expect(run.code == 2)
+        #expect(run.error.contains(#"there is no application "pritnapp"; did you mean "printapp"?"#), "\(run.error)")
     }
 
     @Test func missingOptionIsNamed() async throws {

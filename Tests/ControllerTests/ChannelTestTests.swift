@@ -55,6 +55,16 @@ struct ChannelTestTests {
         }
     }
 
+    @Test func aRefusalSaysWhichNameIsWrong() async throws {
+        let bench = try await Self.follower([Self.plan("blog", Channel(id: "ops", uses: "log"))])
+        try await bench.run {
+            try await bench.wait(until: { await bench.controller.machine?.cluster.position == 1 }, "c1 does not follow")
+            let answer = try await bench.ask(.testChannel("ops", application: "bolg"))
+            #expect(answer.outcome == .usage)
+            #expect(answer.unknownName == #"there is no application "bolg"; did you mean "blog"?"#)
+        }
+    }
+
     @Test func aChannelThatIsNotClearIsAskedFor() async throws {
         let plans = [
             Self.plan("shop", Channel(id: "ops", uses: "slack")), Self.plan("blog", Channel(id: "ops", uses: "log")),

@@ -1,5 +1,4 @@
 import Domain
-import Foundation
 import OperatorAPI
 import Ports
 import Synchronization
@@ -12,7 +11,7 @@ package protocol OperatorLink: Sendable {
     /// Whether the name of the controller is looked up within that time; the look-up goes on after it.
     func isFound(within limit: Duration) async -> Bool
 
-    /// Sends a request and waits for its answer: JSON of ``OperatorCommand`` and ``OperatorAnswer``.
+    /// Sends a request and waits for its answer: both as ``OperatorJSON`` writes them.
     ///
     /// - Parameters:
     ///   - body: the request.
@@ -44,9 +43,9 @@ final class Cluster: Sendable {
     ///
     /// - Returns: the answer of a controller, even if it refuses.
     /// - Throws: when no controller could be asked, or it is not known what became of an order.
-    func answer(to command: OperatorCommand) async throws(CommandFailure) -> OperatorAnswer {
+    private func answer(to command: OperatorCommand) async throws(CommandFailure) -> OperatorAnswer {
         let result = await withTaskGroup(of: Result<OperatorAnswer, CommandFailure>?.self) { group in
-            group.addTask { await self.ask(command) }
+            group.addTask { await self.tryInTurn(command) }
             group.addTask {
                 await self.showThatItWaits()
                 return nil
@@ -65,16 +64,30 @@ final class Cluster: Sendable {
     func send(_ command: OperatorCommand) async throws(CommandFailure) -> OperatorAnswer {
         let answer = try await answer(to: command)
         guard answer.outcome == .done else {
-            if [.usage, .refused].contains(answer.outcome), let complaint = await unknownName(in: command) {
-                throw CommandFailure(answer.outcome, complaint, view: answer.body)
-            }
-            let missing = answer.outcome == .usage ? command.missing : nil
-            throw CommandFailure(answer.outcome, missing ?? answer.message, view: answer.body)
+            throw CommandFailure(answer.outcome, answer.unknownName ?? answer.message, view: answer.body)
         }
         return answer
     }
 
-    private func ask(_ command: OperatorCommand) async -> Result<OperatorAnswer, CommandFailure> {
+    /// Asks, and throws unless the question was answered.
+    func ask<Answer>(_ question: OperatorQuestion<Answer>) async throws(CommandFailure) -> Answer {
+        guard let view = question.view(in: try await send(question.command)) else { throw .otherVersion }
+        return view
+    }
+
+    /// The answer, and the failure to throw after it was shown; `nil` if all is well. A cluster without a leader answers too.
+    func answerAndFailure<Answer>(
+        to question: OperatorQuestion<Answer>
+    ) async throws(CommandFailure) -> (view: Answer, failure: CommandFailure?) {
+        let answer = try await answer(to: question.command)
+        var failure = answer.outcome == .done ? nil : CommandFailure(answer.outcome, answer.message)
+        if let failure, answer.body == nil { throw failure }
+        guard let view = question.view(in: answer) else { throw .otherVersion }
+        failure?.isShown = true
+        return (view, failure)
+    }
+
+    private func tryInTurn(_ command: OperatorCommand) async -> Result<OperatorAnswer, CommandFailure> {
         var route = OperatorRoute(links, first: preferred.withLock { $0 })
         var reasons: [String] = []
         var withoutLeader: [OperatorAnswer] = []
@@ -122,7 +135,7 @@ final class Cluster: Sendable {
 
     private func read(_ body: [UInt8], from link: any OperatorLink) throws(PortError) -> OperatorAnswer {
         do {
-            return try JSONDecoder().decode(OperatorAnswer.self, from: Data(body))
+            return try OperatorJSON.answer(from: body)
         } catch {
             throw PortError(
                 .outcomeUnknown,
@@ -133,7 +146,7 @@ final class Cluster: Sendable {
 
     private static func body(of command: OperatorCommand) throws(PortError) -> [UInt8] {
         do {
-            return [UInt8](try JSONEncoder().encode(command))
+            return try OperatorJSON.body(of: command)
         } catch {
             throw PortError(.rejected, "the request cannot be written as JSON: \(error)")
         }
@@ -205,42 +218,5 @@ private struct OperatorRoute {
     private mutating func putFirst(_ link: any OperatorLink) {
         waiting.removeAll { $0.address == link.address }
         waiting.insert(link, at: 0)
-    }
-}
-
-extension OperatorCommand {
-    /// Whether it only asks and changes nothing.
-    var isQuestion: Bool {
-        switch self {
-        case .status, .explain, .agents, .showPlan, .incidents, .incident, .executions, .execution, .journal,
-            .controllers, .ready, .objectives, .objectivesHistory, .drills, .followUps, .backup:
-            true
-        case .applyPlan(_, _, _, let dryRun): dryRun
-        case .move(let order): order.dryRun
-        case .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry, .skip,
-            .drill, .answer, .freeze, .unfreeze, .drain, .undrain, .adoptDNS, .declare, .testChannel,
-            .changeControllers:
-            false
-        }
-    }
-
-    /// The message when a controller does not know what a question names; `nil` for orders, which it answers itself.
-    var missing: String? {
-        switch self {
-        case .explain(let region): "no applied plan has a region \(region): holdfast status lists them"
-        case .showPlan(let application, nil): "\(application) has no applied plan: see holdfast status"
-        case .showPlan(let application, let version?):
-            "version \(version) of the plan of \(application) is not the applied one: holdfast status shows which is"
-        case .objectivesHistory(let application):
-            "\(application) has no applied plan: see holdfast objectives"
-        case .incident(let id): "there is no incident \(id): holdfast incidents --all lists them"
-        case .execution(let id, _): "there is no execution \(id): holdfast executions lists them"
-        case .status, .agents, .incidents, .executions, .journal, .applyPlan, .move, .acknowledge, .note, .resolve,
-            .handOver, .followUps, .promise, .finishAction, .reviewPlan, .abort, .retry, .skip, .drills, .drill,
-            .answer,
-            .freeze, .unfreeze, .drain, .undrain, .adoptDNS, .declare,
-            .testChannel, .controllers, .ready, .objectives, .backup, .changeControllers:
-            nil
-        }
     }
 }

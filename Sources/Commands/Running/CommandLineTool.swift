@@ -64,11 +64,7 @@ package struct CommandLineTool: Sendable {
     }
 
     private func report(_ failure: CommandFailure, to output: OutputOptions) -> Int32 {
-        let report = ActionReport(
-            outcome: failure.outcome,
-            message: failure.message,
-            view: failure.view.map(UnwrappedView.init)
-        )
+        let report = ActionReport(outcome: failure.outcome, message: failure.message, view: failure.view)
         if output.output == .json, !failure.isShown, let text = try? JSONText.text(of: report) {
             environment.terminal.write(text + "\n")
         }
@@ -173,19 +169,16 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
 
     package var description: String { message }
 
+    /// The controllers know other applications only.
+    static func unknown(_ application: ApplicationID, among known: [ApplicationID]) -> CommandFailure {
+        CommandFailure(.usage, CommandName.application(application).complaint(among: known.map(\.rawValue)))
+    }
+
+    static let otherVersion = CommandFailure(
+        .failed,
+        "the controller gave an unexpected answer: use the holdfast command of its version"
+    )
+
     /// The command was stopped by the person who had started it.
     static let interrupted = CommandFailure(.failed, "stopped; orders that were sent go on, see holdfast status")
-}
-
-extension OperatorAnswer.Outcome {
-    /// Its name in the output of `--output json`.
-    var name: String {
-        switch self {
-        case .done: "done"
-        case .failed: "failed"
-        case .usage: "usage"
-        case .refused: "refused"
-        case .noQuorumOrLeader: "noQuorumOrLeader"
-        }
-    }
 }

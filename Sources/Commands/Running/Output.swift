@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import Foundation
 import OperatorAPI
 
 /// How a command prints what it has to say.
@@ -26,74 +27,28 @@ struct OutputOptions: ParsableArguments {
 
     /// Prints that an order was carried out.
     func confirm(_ answer: OperatorAnswer, in environment: CommandEnvironment) throws(CommandFailure) {
-        let report = ActionReport(outcome: .done, message: answer.message, view: answer.body.map(UnwrappedView.init))
+        let report = ActionReport(outcome: .done, message: answer.message, view: answer.body)
         try show(report, in: environment, as: answer.message.isEmpty ? [] : StyledText.lines(of: answer.message))
     }
 }
 
-/// What `--output json` prints of an order, and of everything that failed.
-struct ActionReport: Encodable {
-    var outcome: String
-    var message: String
-    var view: UnwrappedView?
+/// Values as JSON for people's programs, with sorted keys, so that equal values are equal texts.
+enum JSONText {
+    /// As `--output json` prints it: indented.
+    static func text(of value: some Encodable) throws(CommandFailure) -> String { try encode(value, .prettyPrinted) }
 
-    init(outcome: OperatorAnswer.Outcome, message: String, view: UnwrappedView?) {
-        self.outcome = outcome.name
-        self.message = message
-        self.view = view
-    }
-}
+    static func line(of value: some Encodable) throws(CommandFailure) -> String { try encode(value, []) }
 
-/// A view without the envelope that says which one it is: the caller knows.
-struct UnwrappedView: Encodable {
-    private let content: any Encodable
-
-    init(_ view: OperatorView) { content = view.content }
-
-    func encode(to encoder: any Encoder) throws { try content.encode(to: encoder) }
-}
-
-extension OperatorView {
-    /// The value in it.
-    var content: any Encodable & Sendable {
-        switch self {
-        case .status(let view): view
-        case .explanation(let view): view
-        case .agents(let views): views
-        case .plan(let view): view
-        case .planChange(let view): view
-        case .incidents(let views): views
-        case .incident(let view): view
-        case .executions(let views): views
-        case .execution(let view, let output, let next):
-            ExecutionProgress(view: view, output: output, nextOutput: next)
-        case .move(let view): view
-        case .journal(let records): records
-        case .controllers(let view): view
-        case .objectives(let views): views
-        case .objectivesHistory(let view): view
-        case .drills(let views): views
-        case .readiness(let views): views
-        case .backup(let page): page
-        case .followUps(let view): view
+    private static func encode(
+        _ value: some Encodable,
+        _ formatting: JSONEncoder.OutputFormatting
+    ) throws(CommandFailure) -> String {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes, formatting]
+        do {
+            return String(decoding: try encoder.encode(ReadableJSON(value)), as: UTF8.self)
+        } catch {
+            throw CommandFailure(.failed, "the answer cannot be written as JSON: \(error)")
         }
-    }
-}
-
-/// An execution with the latest output of its hooks, which programs find among its fields.
-struct ExecutionProgress: Encodable, Sendable {
-    let view: ExecutionView
-    let output: [OutputLine]
-    /// From which line on to ask for the next output.
-    let nextOutput: Int
-
-    private enum Keys: CodingKey {
-        case output
-    }
-
-    func encode(to encoder: any Encoder) throws {
-        try view.encode(to: encoder)
-        var container = encoder.container(keyedBy: Keys.self)
-        try container.encode(output, forKey: .output)
     }
 }

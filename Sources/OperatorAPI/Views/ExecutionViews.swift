@@ -157,3 +157,21 @@ package struct OutputLine: Hashable, Codable, Sendable {
         self.text = text
     }
 }
+
+/// An execution with the latest output of its hooks, which programs find among its fields.
+package struct ExecutionProgress: Encodable, Sendable {
+    package let view: ExecutionView
+    package let output: [OutputLine]
+    /// From which line on to ask for the next output.
+    package let nextOutput: Int
+
+    private enum Keys: CodingKey {
+        case output
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        try view.encode(to: encoder)
+        var container = encoder.container(keyedBy: Keys.self)
+        try container.encode(output, forKey: .output)
+    }
+}

@@ -51,20 +51,17 @@ extension DNSChange {
 
 extension OperatorAnswer {
     fileprivate var text: String {
-        switch body {
-        case .explanation(let view):
-            view.judgements.map { judgement in
+        if case .explanation(let view) = body {
+            return view.judgements.map { judgement in
                 let verdict = judgement.state.verdict?.rawValue ?? "not judged"
                 let reasons = (judgement.evidence + judgement.missing).joined(separator: "; ")
                 return "\(view.region) is \(verdict) for \(judgement.application): \(reasons)"
             }.joined(separator: " | ")
-        case .status(let view):
-            view.applications.map { "\($0.application) in \($0.activeRegion), epoch \($0.epoch), held by \($0.heldBy)" }
-                .joined(separator: " | ")
-        case .agents, .plan, .planChange, .incidents, .incident, .executions, .execution, .move, .journal, .controllers,
-            .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps, nil:
-            "\(outcome): \(message)"
         }
+        guard case .status(let view) = body else { return "\(outcome): \(message)" }
+        return view.applications.map {
+            "\($0.application) in \($0.activeRegion), epoch \($0.epoch), held by \($0.heldBy)"
+        }.joined(separator: " | ")
     }
 }
 

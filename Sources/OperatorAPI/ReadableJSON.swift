@@ -1,7 +1,8 @@
 import Domain
-import Foundation
 
-/// Values as JSON for people's programs, with sorted keys, so that equal values are equal texts.
+
+
+/// A value as people's programs get it.
 ///
 /// Everything is printed as controllers and journals encode it. Where that is hard to use, more keys stand beside it:
 ///
@@ -14,24 +15,12 @@ import Foundation
 /// | `"step": {"_0": "printapp-1", "_1": "dns"}` | `"execution": "printapp-1"`, `"step": "dns"`, by their types |
 ///
 /// Programs rely on every key that was ever printed: none is renamed or left out.
-enum JSONText {
-    /// As `--output json` prints it: indented.
-    static func text(of value: some Encodable) throws(CommandFailure) -> String { try encode(value, .prettyPrinted) }
+package struct ReadableJSON<Value: Encodable>: Encodable {
+    private let value: Value
 
-    static func line(of value: some Encodable) throws(CommandFailure) -> String { try encode(value, []) }
+    package init(_ value: Value) { self.value = value }
 
-    private static func encode(
-        _ value: some Encodable,
-        _ formatting: JSONEncoder.OutputFormatting
-    ) throws(CommandFailure) -> String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes, formatting]
-        do {
-            return String(decoding: try encoder.encode(try JSONValue(value)), as: UTF8.self)
-        } catch {
-            throw CommandFailure(.failed, "the answer cannot be written as JSON: \(error)")
-        }
-    }
+    package func encode(to encoder: any Encoder) throws { try JSONValue(value).encode(to: encoder) }
 }
 
 /// A value taken apart by its own `Encodable`. What gets a neighbour is told by its type, never by the look of a text: a
