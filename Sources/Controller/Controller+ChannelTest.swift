@@ -25,11 +25,11 @@ extension Controller {
         guard !isMail || !plans.contains(where: { $0.communications.isForCustomers(channel) }) else {
             return reply(OperatorAnswer(.refused, "customers read \(id), so no test is sent there"), to: number)
         }
-        jobs.add(.testChannel(number, channel, by: name))
+        begin { await $0.test(channel, by: name, for: number) }
     }
 
     /// Sends a page, and its end after a while: time enough for a telephone to ring.
-    func test(_ channel: Channel, by name: OperatorName, for number: RequestNumber) async {
+    private func test(_ channel: Channel, by name: OperatorName, for number: RequestNumber) async {
         let began = ports.time.now
         var notification = Notification(
             deduplicationKey: "holdfast/test/\(channel.id)/\(began.wall)",

@@ -1,56 +1,77 @@
 import Decision
 import Domain
-import OperatorAPI
 import Ports
 import Runbook
 
-// Carrying out what takes time. Every job ends by telling the machine how it went.
+/// Something that takes time. It runs on the controller's actor, beside other jobs.
+struct Job: Sendable {
+    let run: @Sendable (isolated Controller) async -> Void
+}
+
+// Carrying out effects. What takes time becomes a job, which ends by telling the machine how it went.
 extension Controller {
+    func dispatch(_ effect: ControllerMachine.Effect) {
+        switch effect {
+        case .send(let message, let agent): ports.gateway.send(message, to: agent)
+        case .answer(let number, let answer): reply(answer, to: number)
+        case .publish(let publication): publications.add(publication)
+        case .refold: isJournalMissed = true
+        case .stop: break
+        case .recordOldGrantsEnded(let version): begin { await $0.recordOldGrantsEnded(before: version) }
+        case .lease(let application, let order): begin { await $0.carryOut(order, for: application) }
+        case .leave(let handOver): begin { $0.handle(.left(isStored: await $0.leave(handOver))) }
+        case .forget(let handOver): begin { await $0.forget(handOver) }
+        case .perform(let order):
+            let part = part(of: order)
+            begin { $0.handle(.stepEnded(order.key, await $0.perform(order, part))) }
+        case .inspect(let order):
+            let work = StepWork(ports: ports, part: part(of: order))
+            begin { $0.handle(.stepInspected(order.key, await work.inspect(order))) }
+        case .lookAtDNS(let task):
+            begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).sight(), isAfterRepair: false)) }
+        case .repairDNS(let task):
+            begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).repair(), isAfterRepair: true)) }
+        case .adoptDNS(let number, let name, let adoption): begin { await $0.adopt(adoption, by: name, for: number) }
+        case .measureDNSClock(let task): begin { await $0.measureClock(task) }
+        case .tryChannel(let application, let channel):
+            begin { $0.handle(.channelTried(application, channel, failure: await $0.obstacle(to: channel))) }
+        case .readRota(let application, let rota, let contacts):
+            begin { await $0.read(rota, of: application, contacts) }
+        case .readAcknowledgements(let page): begin { await $0.readAcknowledgements(of: page) }
+        case .notify(let pending): begin { $0.handle(.notificationEnded(pending, failure: await $0.deliver(pending))) }
+        case .notifyWithoutQuorum(let pending):
+            begin { $0.handle(.notifiedWithoutQuorum(pending, failure: await $0.send(pending).deliveryFailure)) }
+        }
+    }
+
+    func begin(_ work: @escaping @Sendable (isolated Controller) async -> Void) { jobs.add(Job(run: work)) }
+
     func carryOutJobs() async {
         await withDiscardingTaskGroup { group in
             for await job in jobs.items {
-                group.addTask { await self.carryOut(job) }
+                group.addTask { await job.run(self) }
             }
         }
     }
 
-    private func carryOut(_ job: Job) async {
-        switch job {
-        case .lease(let application, let order): await carryOut(order, for: application)
-        case .recordOldGrantsEnded(let version): await recordOldGrantsEnded(before: version)
-        case .leave(let handOver): handle(.left(isStored: await leave(handOver)))
-        case .forget(let handOver): await forget(handOver)
-        case .perform(let order, let part):
-            handle(.stepEnded(order.key, await perform(order, part)))
-        case .inspect(let order, let part):
-            handle(.stepInspected(order.key, await StepWork(ports: ports, part: part).inspect(order)))
-        case .lookAtDNS(let task): handle(.dnsSeen(task, await dnsWork(task).sight(), isAfterRepair: false))
-        case .repairDNS(let task): handle(.dnsSeen(task, await dnsWork(task).repair(), isAfterRepair: true))
-        case .adoptDNS(let request, let name, let adoption):
-            let work = await dnsWork(adoption.task)
-            let failure = await work.adopt(override: adoption.override)
-            // The answer tells of them.
-            if failure == nil { await lookBeside(adoption.task, work) }
-            handle(.dnsAdopted(request, by: name, adoption, failure: failure))
-        case .measureDNSClock(let task):
-            let work = await dnsWork(task)
-            let reading = await work.clock()
-            handle(.dnsClockMeasured(task, reading))
-            if case .ahead = reading { await lookBeside(task, work) }
-        case .tryChannel(let application, let channel):
-            handle(.channelTried(application, channel, failure: await obstacle(to: channel)))
-        case .readRota(let application, let rota, let contacts): await read(rota, of: application, contacts)
-        case .readAcknowledgements(let page): await readAcknowledgements(of: page)
-        case .testChannel(let request, let channel, let name): await test(channel, by: name, for: request)
-        case .notify(let pending): handle(.notificationEnded(pending, failure: await deliver(pending)))
-        case .notifyWithoutQuorum(let pending):
-            handle(.notifiedWithoutQuorum(pending, failure: (await send(pending)).deliveryFailure))
-        case .answer(let request, let answer): await write(answer, to: request)
-        }
+    /// By the plan as it is when the step is ordered; a job may begin after the next one was applied.
+    private func part(of order: StepOrder) -> NamedInPlan {
+        NamedInPlan(order, of: machine?.cluster.applications[order.application]?.plan)
     }
 
-    private nonisolated func write(_ answer: OperatorAnswer, to request: OperatorRequest.ID) async {
-        ports.gateway.answer(request, with: OperatorJSON.body(of: answer))
+    private func adopt(_ adoption: DNSAdoption, by name: OperatorName, for number: RequestNumber) async {
+        let work = await dnsWork(adoption.task)
+        let failure = await work.adopt(override: adoption.override)
+        // The answer tells of them.
+        if failure == nil { await lookBeside(adoption.task, work) }
+        handle(.dnsAdopted(number, by: name, adoption, failure: failure))
+    }
+
+    private func measureClock(_ task: DNSTask) async {
+        let work = await dnsWork(task)
+        let reading = await work.clock()
+        handle(.dnsClockMeasured(task, reading))
+        if case .ahead = reading { await lookBeside(task, work) }
     }
 
     /// Reads the key's file. Like all files of others it is read beside the actor, which has agents to answer.

@@ -38,7 +38,7 @@ package actor Controller {
     /// Boards that may show new records.
     let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     let jobs = WorkQueue<Job>()
-    private let publications = WorkQueue<Publication>()
+    let publications = WorkQueue<Publication>()
     private let asked = WorkQueue<OperatorRequest>()
 
     /// Records that must be in the journal before their effects are carried out.
@@ -211,35 +211,6 @@ package actor Controller {
         "leadership was lost and the journal cannot be written: nothing was done; see holdfast status, and try again"
     )
 
-    private func dispatch(_ effect: ControllerMachine.Effect) {
-        switch effect {
-        case .send(let message, let agent): ports.gateway.send(message, to: agent)
-        case .answer(let number, let answer): reply(answer, to: number)
-        case .publish(let publication): publications.add(publication)
-        case .recordOldGrantsEnded(let version): jobs.add(.recordOldGrantsEnded(before: version))
-        case .lease(let application, let order): jobs.add(.lease(application, order))
-        case .leave(let handOver): jobs.add(.leave(handOver))
-        case .forget(let handOver): jobs.add(.forget(handOver))
-        case .perform(let order): jobs.add(.perform(order, part(of: order)))
-        case .inspect(let order): jobs.add(.inspect(order, part(of: order)))
-        case .stop: break
-        case .lookAtDNS(let task): jobs.add(.lookAtDNS(task))
-        case .repairDNS(let task): jobs.add(.repairDNS(task))
-        case .adoptDNS(let number, let name, let adoption): jobs.add(.adoptDNS(number, by: name, adoption))
-        case .measureDNSClock(let task): jobs.add(.measureDNSClock(task))
-        case .tryChannel(let application, let channel): jobs.add(.tryChannel(application, channel))
-        case .readRota(let application, let rota, let contacts): jobs.add(.readRota(application, rota, contacts))
-        case .readAcknowledgements(let page): jobs.add(.readAcknowledgements(page))
-        case .notify(let pending): jobs.add(.notify(pending))
-        case .notifyWithoutQuorum(let pending): jobs.add(.notifyWithoutQuorum(pending))
-        case .refold: isJournalMissed = true
-        }
-    }
-
-    private func part(of order: StepOrder) -> NamedInPlan {
-        NamedInPlan(order, of: machine?.cluster.applications[order.application]?.plan)
-    }
-
     private func publishOpinions() async {
         for await publication in publications.items {
             guard let process else { return }
@@ -337,7 +308,11 @@ package actor Controller {
         var answer = answer
         machine?.cluster.pointOutUnknownName(among: request.names, in: &answer)
         // Of ten thousand agents it is a second's work, in which others would wait for their answers.
-        if machine != nil, case .agents = answer.body { return jobs.add(.answer(request.id, answer)) }
+        if machine != nil, case .agents = answer.body { return begin { [answer] in await $0.write(answer, to: request.id) } }
         ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
+    }
+
+    private nonisolated func write(_ answer: OperatorAnswer, to request: OperatorRequest.ID) async {
+        ports.gateway.answer(request, with: OperatorJSON.body(of: answer))
     }
 }
