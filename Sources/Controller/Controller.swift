@@ -39,7 +39,7 @@ package actor Controller {
     let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     let jobs = WorkQueue<Job>()
     let publications = WorkQueue<Publication>()
-    private let asked = WorkQueue<OperatorRequest>()
+    let asked = WorkQueue<OperatorRequest>()
 
     /// Records that must be in the journal before their effects are carried out.
     private struct Commit: Sendable {
@@ -221,98 +221,48 @@ package actor Controller {
             }
         }
     }
+}
 
-    // MARK: Operators
+/// The outside of a controller.
+package struct ControllerPorts: Sendable {
+    package var time: any TimeSource
+    package var store: any CoordinationStore
+    package var gateway: any AgentGateway
+    package var plans: any PlanParser
+    package var dns: any DNSProviderFactory
+    package var notifiers: any NotifierFactory
+    package var web: any WebProbe
+    /// The store, if it can be backed up.
+    package var backups: (any BackupSource)?
+    package var supervisor: any ServiceManager
+    /// Who is on call; `nil` where no plan has a rota.
+    package var rotas: (any RotaReader)?
+    /// Makes the links in pages; `nil` where they have none.
+    package var links: (any LinkMaker)?
 
-    /// One after the other, and beside what agents say: a request may ask for files, or for much of the journal.
-    private func answerRequests() async {
-        for await request in asked.items { await handle(request) }
-    }
-
-    private func handle(_ request: OperatorRequest) async {
-        let number = requests.enter(request.id)
-        do {
-            let command = try OperatorJSON.command(from: request.body)
-            requests.note(command.names, of: number)
-            switch command {
-            case .journal(let after, let limit, let kinds):
-                await showJournal(after: after, limit: limit, to: kinds, for: number)
-            case .backup(let after): await showBackup(after: after, for: number)
-            case .testChannel(let channel, let application):
-                test(channel, of: application, by: request.from, for: number)
-            case .applyPlan(let source, let fileName, let reason, let dryRun):
-                let reading = ports.plans.parse(text: source, fileName: fileName)
-                let facts = machine?.lintFacts(for: reading.plan?.application) ?? LintFacts()
-                let offer = await judge(reading, facts, source: source, reason: reason, dryRun: dryRun)
-                handle(.planOffered(number, by: request.from, offer))
-            case let command: handle(.asked(number, by: request.from, command))
-            }
-        } catch {
-            reply(
-                OperatorAnswer(
-                    .usage,
-                    "controller \(settings.id) does not understand the request: if it is older than your holdfast, upgrade it (\(error))"
-                ),
-                to: number
-            )
-        }
-    }
-
-    /// Tries what the plan names, files too: beside the actor, which has agents to answer.
-    private nonisolated func judge(
-        _ reading: PlanReading,
-        _ facts: LintFacts,
-        source: String,
-        reason: String,
-        dryRun: Bool
-    ) async -> PlanOffer {
-        var rota: String?
-        if let plan = reading.plan { rota = await ports.rotas?.obstacle(in: plan, at: ports.time.now.wall) }
-        return PlanOffer(
-            reading,
-            facts: facts,
-            dns: ports.dns,
-            notifiers: ports.notifiers,
-            rota: rota,
-            source: source,
-            reason: reason,
-            dryRun: dryRun
-        )
-    }
-
-    private func showJournal(after: JournalPosition, limit: Int, to kinds: Int?, for number: RequestNumber) async {
-        do throws(PortError) {
-            var records = try await ports.store.records(after: after, limit: min(max(limit, 0), Self.recordsAtOnce))
-            for index in records.indices { records[index].event = records[index].event.readable(by: kinds) }
-            reply(OperatorAnswer(.done, "", body: .journal(records)), to: number)
-        } catch {
-            let outcome: OperatorAnswer.Outcome = error.code == .unavailable ? .noQuorumOrLeader : .failed
-            reply(OperatorAnswer(outcome, error.message), to: number)
-        }
-    }
-
-    private func showBackup(after: JournalPosition, for number: RequestNumber) async {
-        guard let source = ports.backups else {
-            return reply(OperatorAnswer(.refused, "the store of this controller cannot be backed up"), to: number)
-        }
-        do throws(PortError) {
-            let page = try await source.backup(after: after, at: ports.time.now.wall)
-            reply(OperatorAnswer(.done, "", body: .backup(page)), to: number)
-        } catch {
-            reply(OperatorAnswer(.failed, error.message), to: number)
-        }
-    }
-
-    func reply(_ answer: OperatorAnswer, to number: RequestNumber) {
-        guard let request = requests.take(number) else { return }
-        var answer = answer
-        machine?.cluster.pointOutUnknownName(among: request.names, in: &answer)
-        // Of ten thousand agents it is a second's work, in which others would wait for their answers.
-        if machine != nil, case .agents = answer.body { return begin { [answer] in await $0.write(answer, to: request.id) } }
-        ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
-    }
-
-    private nonisolated func write(_ answer: OperatorAnswer, to request: OperatorRequest.ID) async {
-        ports.gateway.answer(request, with: OperatorJSON.body(of: answer))
+    package init(
+        time: any TimeSource,
+        store: any CoordinationStore,
+        gateway: any AgentGateway,
+        plans: any PlanParser,
+        dns: any DNSProviderFactory,
+        notifiers: any NotifierFactory,
+        web: any WebProbe,
+        backups: (any BackupSource)? = nil,
+        supervisor: any ServiceManager = NoServiceManager(),
+        rotas: (any RotaReader)? = nil,
+        links: (any LinkMaker)? = nil
+    ) {
+        self.time = time
+        self.store = store
+        self.gateway = gateway
+        self.plans = plans
+        self.dns = dns
+        self.notifiers = notifiers
+        self.web = web
+        self.backups = backups
+        self.supervisor = supervisor
+        self.rotas = rotas
+        self.links = links
     }
 }

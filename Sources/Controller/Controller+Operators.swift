@@ -1,0 +1,222 @@
+import Decision
+import Domain
+import OperatorAPI
+import Ports
+import Runbook
+
+
+
+// What people ask and order. The machine answers, unless the store, files or a channel are needed.
+extension Controller {
+    /// One after the other, and beside what agents say: a request may ask for files, or for much of the journal.
+    func answerRequests() async {
+        for await request in asked.items { await handle(request) }
+    }
+
+    private func handle(_ request: OperatorRequest) async {
+        let number = requests.enter(request.id)
+        do {
+            let command = try OperatorJSON.command(from: request.body)
+            requests.note(command.names, of: number)
+            switch command {
+            case .journal(let after, let limit, let kinds):
+                await showJournal(after: after, limit: limit, to: kinds, for: number)
+            case .backup(let after): await showBackup(after: after, for: number)
+            case .testChannel(let channel, let application):
+                test(channel, of: application, by: request.from, for: number)
+            case .applyPlan(let source, let fileName, let reason, let dryRun):
+                let reading = ports.plans.parse(text: source, fileName: fileName)
+                let facts = machine?.lintFacts(for: reading.plan?.application) ?? LintFacts()
+                let offer = await judge(reading, facts, source: source, reason: reason, dryRun: dryRun)
+                handle(.planOffered(number, by: request.from, offer))
+            case let command: handle(.asked(number, by: request.from, command))
+            }
+        } catch {
+            reply(
+                OperatorAnswer(
+                    .usage,
+                    "controller \(settings.id) does not understand the request: if it is older than your holdfast, upgrade it (\(error))"
+                ),
+                to: number
+            )
+        }
+    }
+
+    /// Tries what the plan names, files too: beside the actor, which has agents to answer.
+    private nonisolated func judge(
+        _ reading: PlanReading,
+        _ facts: LintFacts,
+        source: String,
+        reason: String,
+        dryRun: Bool
+    ) async -> PlanOffer {
+        var rota: String?
+        if let plan = reading.plan { rota = await ports.rotas?.obstacle(in: plan, at: ports.time.now.wall) }
+        return PlanOffer(
+            reading,
+            facts: facts,
+            dns: ports.dns,
+            notifiers: ports.notifiers,
+            rota: rota,
+            source: source,
+            reason: reason,
+            dryRun: dryRun
+        )
+    }
+
+    private func showJournal(after: JournalPosition, limit: Int, to kinds: Int?, for number: RequestNumber) async {
+        do throws(PortError) {
+            var records = try await ports.store.records(after: after, limit: min(max(limit, 0), Self.recordsAtOnce))
+            for index in records.indices { records[index].event = records[index].event.readable(by: kinds) }
+            reply(OperatorAnswer(.done, "", body: .journal(records)), to: number)
+        } catch {
+            let outcome: OperatorAnswer.Outcome = error.code == .unavailable ? .noQuorumOrLeader : .failed
+            reply(OperatorAnswer(outcome, error.message), to: number)
+        }
+    }
+
+    private func showBackup(after: JournalPosition, for number: RequestNumber) async {
+        guard let source = ports.backups else {
+            return reply(OperatorAnswer(.refused, "the store of this controller cannot be backed up"), to: number)
+        }
+        do throws(PortError) {
+            let page = try await source.backup(after: after, at: ports.time.now.wall)
+            reply(OperatorAnswer(.done, "", body: .backup(page)), to: number)
+        } catch {
+            reply(OperatorAnswer(.failed, error.message), to: number)
+        }
+    }
+
+    func reply(_ answer: OperatorAnswer, to number: RequestNumber) {
+        guard let request = requests.take(number) else { return }
+        var answer = answer
+        machine?.cluster.pointOutUnknownName(among: request.names, in: &answer)
+        // Of ten thousand agents it is a second's work, in which others would wait for their answers.
+        if machine != nil, case .agents = answer.body { return begin { [answer] in await $0.write(answer, to: request.id) } }
+        ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
+    }
+
+    private nonisolated func write(_ answer: OperatorAnswer, to request: OperatorRequest.ID) async {
+        ports.gateway.answer(request, with: OperatorJSON.body(of: answer))
+    }
+
+    // MARK: Tests of channels
+
+    /// Any controller can do it: each may have to tell people one day.
+    private func test(_ id: ChannelID, of application: ApplicationID?, by name: OperatorName, for number: RequestNumber) {
+        let plans = (machine?.cluster.applications.values.map(\.plan) ?? []).filter {
+            application == nil || $0.application == application
+        }
+        let all = plans.flatMap(\.communications.channels)
+        let channels = Set(all.filter { $0.id == id })
+        guard let channel = channels.first else {
+            let remedy = id.rawValue.remedy(among: Set(all.map(\.id.rawValue)).sorted())
+            return reply(OperatorAnswer(.usage, "no applied plan has the channel \"\(id)\"; \(remedy)"), to: number)
+        }
+        guard channels.count == 1 else {
+            let message = "\(id) is another channel in each plan; say which with --application"
+            return reply(OperatorAnswer(.usage, message), to: number)
+        }
+        // An own service for customers is only asked whether it would take a message.
+        let isMail = channel.uses.kind?.isPublic != true
+        guard !isMail || !plans.contains(where: { $0.communications.isForCustomers(channel) }) else {
+            return reply(OperatorAnswer(.refused, "customers read \(id), so no test is sent there"), to: number)
+        }
+        begin { await $0.test(channel, by: name, for: number) }
+    }
+
+    /// Sends a page, and its end after a while: time enough for a telephone to ring.
+    private func test(_ channel: Channel, by name: OperatorName, for number: RequestNumber) async {
+        let began = ports.time.now
+        var notification = Notification(
+            deduplicationKey: "holdfast/test/\(channel.id)/\(began.wall)",
+            severity: .page,
+            application: nil,
+            incident: nil,
+            title: "Test by \(name): nothing is wrong",
+            details: ["It ends by itself in \(Self.testLength.text)."],
+            at: began.wall,
+            drill: true
+        )
+        if let failure = await send(notification, over: channel) {
+            return reply(OperatorAnswer(.failed, "\(channel.id) does not work: \(failure)"), to: number)
+        }
+        let message = "\(channel.id) has taken the test, which ends by itself in \(Self.testLength.text)"
+        switch await acknowledgements(of: notification.deduplicationKey, on: channel) {
+        case .success: reply(OperatorAnswer(.done, message), to: number)
+        case .failure(let error):
+            let trouble = "\(message), but does not tell who acknowledges a page: \(error)"
+            reply(OperatorAnswer(.failed, trouble), to: number)
+        }
+        try? await ports.time.sleep(until: began.instant + Self.testLength)
+        notification.title = "resolved: \(notification.title)"
+        (notification.severity, notification.details, notification.at) = (.resolved, [], ports.time.now.wall)
+        if let failure = await send(notification, over: channel) {
+            logger.warning("the end of a channel's test was not told", metadata: ["reason": "\(failure)"])
+        }
+    }
+
+    /// - Returns: why it was not sent.
+    private nonisolated func send(_ notification: Notification, over channel: Channel) async -> String? {
+        do throws(PortError) {
+            try await ports.notifiers.notifier(for: channel).deliver(notification)
+            return nil
+        } catch {
+            return error.message
+        }
+    }
+
+    private static let testLength = Duration.seconds(60)
+}
+
+// People who open the link in a page.
+extension Controller: LinkDesk {
+    package func linkedIncident(_ id: IncidentID, on channel: ChannelID) -> LinkedIncident? {
+        machine?.linkedIncident(id, on: channel, at: ports.time.now.wall)
+    }
+
+    /// By which people acknowledge a page; `nil` for other messages, and where there are no links.
+    func link(in message: PendingNotification) -> String? {
+        guard message.notification.severity == .page, let id = message.notification.incident,
+            let incident = machine?.cluster.incidents[id]
+        else { return nil }
+        return ports.links?.link(to: id, since: incident.openedAt, on: message.channel.id)
+    }
+
+    package func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) {
+        let person = machine?.reader(of: channel) ?? name ?? OperatorName(channel.rawValue)
+        handle(.acknowledgedByLink(LinkAcknowledgement(of: id, on: channel, by: person)))
+    }
+}
+
+/// Which operator waits for which answer.
+struct RequestBook {
+    /// A request that has no answer yet.
+    struct Entry {
+        let id: OperatorRequest.ID
+        /// What its command names, for a refusal.
+        var names: [CommandName] = []
+    }
+
+    private var open: [RequestNumber: Entry] = [:]
+    private var last: RequestNumber = 0
+
+    mutating func enter(_ id: OperatorRequest.ID) -> RequestNumber {
+        last = last.next
+        open[last] = Entry(id: id)
+        // An operator who left without an answer is forgotten in the end.
+        if last.rawValue > Self.mostOpen { open[RequestNumber(last.rawValue - Self.mostOpen)] = nil }
+        return last
+    }
+
+    mutating func note(_ names: [CommandName], of number: RequestNumber) { open[number]?.names = names }
+
+    mutating func take(_ number: RequestNumber) -> Entry? { open.removeValue(forKey: number) }
+
+    mutating func takeAll() -> [OperatorRequest.ID] {
+        defer { open = [:] }
+        return open.sorted { $0.key < $1.key }.map(\.value.id)
+    }
+
+    private static let mostOpen: UInt64 = 10_000
+}
