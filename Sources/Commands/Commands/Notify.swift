@@ -31,3 +31,77 @@ private struct NotifyTestCommand: OrderCommand {
 
     var order: OperatorCommand { .testChannel(channel, application: application) }
 }
+
+/// `holdfast notify preview`: works without a controller.
+private struct NotifyPreviewCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "preview",
+        abstract: "Shows who would be told what, and when, while customers are without the application.",
+        discussion: """
+            It reads the plan's file, and sends nothing. It needs no controller.
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        guard let plan = findings.plan, !findings.hasErrors else {
+            throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
+        }
+        let messages = PlannedMessage.all(of: plan)
+        var table = Table("AFTER", "WHO", "WHAT")
+        for message in messages {
+            let text = StyledText.lines(of: message.text)
+            table.add(lines: [[StyledText(message.after)], [StyledText(message.to)], text])
+        }
+        try output.show(messages, in: environment, as: table.lines())
+    }
+}
+
+/// One message of an outage, as its plan has it.
+struct PlannedMessage: Encodable {
+    /// Since the beginning of the outage.
+    let after: String
+    let to: String
+    let text: String
+
+    static func all(of plan: Plan) -> [PlannedMessage] {
+        let communications = plan.communications
+        let staff =
+            communications.staffChannels.map(\.id.rawValue) + (communications.onCall == nil ? [] : ["who is on call"])
+        let everyone = staff.joined(separator: ", ")
+        var timed: [(Duration, PlannedMessage)] = []
+        if !staff.isEmpty {
+            timed.append((.zero, PlannedMessage(after: "at once", to: everyone, text: "a page")))
+            if let pause = communications.updates {
+                let text = "how it stands, until it is over"
+                timed.append((pause, PlannedMessage(after: "every \(pause.text)", to: everyone, text: text)))
+            }
+        }
+        for step in communications.escalation {
+            let names = step.to.map { name in communications.contacts.first { $0.id.rawValue == name }?.card ?? name }
+            let text = "a page, if no one has acknowledged it"
+            timed.append(
+                (step.after, PlannedMessage(after: step.after.text, to: names.joined(separator: "; "), text: text))
+            )
+        }
+        for announcement in communications.announcements {
+            let limit = announcement.publishAfter.map { "; without an answer it is published after \($0.text)" } ?? ""
+            let asked = announcement.needsApproval ? " (a person is asked before\(limit))" : ""
+            let text = announcement.words(about: plan.application, isOver: false, downtime: announcement.after) + asked
+            let after = announcement.after == .zero ? "at once" : announcement.after.text
+            let to = "customers, by \(announcement.channel)"
+            timed.append((announcement.after, PlannedMessage(after: after, to: to, text: text)))
+        }
+        let ends = communications.announcements.map { announcement in
+            let text = announcement.over.replacing("{{application}}", with: plan.application.rawValue)
+                .replacing("{{downtime}}", with: "the time that it took")
+            return PlannedMessage(after: "at the end", to: "customers, by \(announcement.channel)", text: text)
+        }
+        let end = staff.isEmpty ? [] : [PlannedMessage(after: "at the end", to: everyone, text: "that it is over")]
+        let order = timed.enumerated().sorted { ($0.element.0, $0.offset) < ($1.element.0, $1.offset) }
+        return order.map(\.element.1) + ends + end
+    }
+}
