@@ -205,7 +205,7 @@ private enum MoveText {
 struct ApproveCommand: OrderCommand {
     static let configuration = CommandConfiguration(
         commandName: "approve",
-        abstract: "Approves what a runbook or a scenario asks.",
+        abstract: #"Answers "yes" to an open question of a runbook or scenario."#,
         discussion: """
             A scenario with mode: approval then starts, and a runbook that waits at an approval step goes on. This \
             may move the application: read the question in holdfast status first. An approval cannot be taken back; \
@@ -225,7 +225,7 @@ struct ApproveCommand: OrderCommand {
 struct RejectCommand: OrderCommand {
     static let configuration = CommandConfiguration(
         commandName: "reject",
-        abstract: "Rejects what a runbook or a scenario asks.",
+        abstract: #"Answers "no" to an open question of a runbook or scenario."#,
         discussion: """
             A scenario with mode: approval does not start, and an approval step fails. The application stays where \
             it is. You can still move it later with holdfast failover.
