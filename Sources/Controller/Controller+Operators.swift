@@ -4,8 +4,6 @@ import OperatorAPI
 import Ports
 import Runbook
 
-
-
 // What people ask and order. The machine answers, unless the store, files or a channel are needed.
 extension Controller {
     /// One after the other, and beside what agents say: a request may ask for files, or for much of the journal.
@@ -92,7 +90,9 @@ extension Controller {
         var answer = answer
         machine?.cluster.pointOutUnknownName(among: request.names, in: &answer)
         // Of ten thousand agents it is a second's work, in which others would wait for their answers.
-        if machine != nil, case .agents = answer.body { return begin { [answer] in await $0.write(answer, to: request.id) } }
+        if machine != nil, case .agents = answer.body {
+            return begin { [answer] in await $0.write(answer, to: request.id) }
+        }
         ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
     }
 
@@ -103,7 +103,8 @@ extension Controller {
     // MARK: Tests of channels
 
     /// Any controller can do it: each may have to tell people one day.
-    private func test(_ id: ChannelID, of application: ApplicationID?, by name: OperatorName, for number: RequestNumber) {
+    private func test(_ id: ChannelID, of application: ApplicationID?, by name: OperatorName, for number: RequestNumber)
+    {
         let plans = (machine?.cluster.applications.values.map(\.plan) ?? []).filter {
             application == nil || $0.application == application
         }

@@ -150,8 +150,6 @@ extension PortError {
     }
 }
 
-
-
 /// The part of the present plan that a step names.
 struct NamedInPlan: Sendable {
     var group: DNSGroup?

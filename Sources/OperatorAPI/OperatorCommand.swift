@@ -124,7 +124,9 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
     package static var executions: OperatorQuestion<[ExecutionView]> { .init(.executions) }
     package static var drills: OperatorQuestion<[DrillView]> { .init(.drills) }
 
-    package static func explain(_ region: RegionID) -> OperatorQuestion<ExplanationView> { .init(.explain(region: region)) }
+    package static func explain(_ region: RegionID) -> OperatorQuestion<ExplanationView> {
+        .init(.explain(region: region))
+    }
 
     package static func objectivesHistory(_ application: ApplicationID) -> OperatorQuestion<ObjectivesHistoryView> {
         .init(.objectivesHistory(application))

@@ -1,7 +1,5 @@
 import Domain
 
-
-
 /// A value as people's programs get it.
 ///
 /// Everything is printed as controllers and journals encode it. Where that is hard to use, more keys stand beside it:
