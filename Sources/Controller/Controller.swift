@@ -38,8 +38,8 @@ package actor Controller {
     /// Boards that may show new records.
     let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     let jobs = WorkQueue<Job>()
-    private let publications = WorkQueue<Publication>()
-    private let asked = WorkQueue<OperatorRequest>()
+    let publications = WorkQueue<Publication>()
+    let asked = WorkQueue<OperatorRequest>()
 
     /// Records that must be in the journal before their effects are carried out.
     private struct Commit: Sendable {
@@ -211,35 +211,6 @@ package actor Controller {
         "leadership was lost and the journal cannot be written: nothing was done; see holdfast status, and try again"
     )
 
-    private func dispatch(_ effect: ControllerMachine.Effect) {
-        switch effect {
-        case .send(let message, let agent): ports.gateway.send(message, to: agent)
-        case .answer(let number, let answer): reply(answer, to: number)
-        case .publish(let publication): publications.add(publication)
-        case .recordOldGrantsEnded(let version): jobs.add(.recordOldGrantsEnded(before: version))
-        case .lease(let application, let order): jobs.add(.lease(application, order))
-        case .leave(let handOver): jobs.add(.leave(handOver))
-        case .forget(let handOver): jobs.add(.forget(handOver))
-        case .perform(let order): jobs.add(.perform(order, part(of: order)))
-        case .inspect(let order): jobs.add(.inspect(order, part(of: order)))
-        case .stop: break
-        case .lookAtDNS(let task): jobs.add(.lookAtDNS(task))
-        case .repairDNS(let task): jobs.add(.repairDNS(task))
-        case .adoptDNS(let number, let name, let adoption): jobs.add(.adoptDNS(number, by: name, adoption))
-        case .measureDNSClock(let task): jobs.add(.measureDNSClock(task))
-        case .tryChannel(let application, let channel): jobs.add(.tryChannel(application, channel))
-        case .readRota(let application, let rota, let contacts): jobs.add(.readRota(application, rota, contacts))
-        case .readAcknowledgements(let page): jobs.add(.readAcknowledgements(page))
-        case .notify(let pending): jobs.add(.notify(pending))
-        case .notifyWithoutQuorum(let pending): jobs.add(.notifyWithoutQuorum(pending))
-        case .refold: isJournalMissed = true
-        }
-    }
-
-    private func part(of order: StepOrder) -> NamedInPlan {
-        NamedInPlan(order, of: machine?.cluster.applications[order.application]?.plan)
-    }
-
     private func publishOpinions() async {
         for await publication in publications.items {
             guard let process else { return }
@@ -250,90 +221,48 @@ package actor Controller {
             }
         }
     }
+}
 
-    // MARK: Operators
+/// The outside of a controller.
+package struct ControllerPorts: Sendable {
+    package var time: any TimeSource
+    package var store: any CoordinationStore
+    package var gateway: any AgentGateway
+    package var plans: any PlanParser
+    package var dns: any DNSProviderFactory
+    package var notifiers: any NotifierFactory
+    package var web: any WebProbe
+    /// The store, if it can be backed up.
+    package var backups: (any BackupSource)?
+    package var supervisor: any ServiceManager
+    /// Who is on call; `nil` where no plan has a rota.
+    package var rotas: (any RotaReader)?
+    /// Makes the links in pages; `nil` where they have none.
+    package var links: (any LinkMaker)?
 
-    /// One after the other, and beside what agents say: a request may ask for files, or for much of the journal.
-    private func answerRequests() async {
-        for await request in asked.items { await handle(request) }
-    }
-
-    private func handle(_ request: OperatorRequest) async {
-        let number = requests.enter(request.id)
-        do {
-            switch try OperatorJSON.command(from: request.body) {
-            case .journal(let after, let limit, let kinds):
-                await showJournal(after: after, limit: limit, to: kinds, for: number)
-            case .backup(let after): await showBackup(after: after, for: number)
-            case .testChannel(let channel, let application):
-                test(channel, of: application, by: request.from, for: number)
-            case .applyPlan(let source, let fileName, let reason, let dryRun):
-                let reading = ports.plans.parse(text: source, fileName: fileName)
-                let facts = machine?.lintFacts(for: reading.plan?.application) ?? LintFacts()
-                let offer = await judge(reading, facts, source: source, reason: reason, dryRun: dryRun)
-                handle(.planOffered(number, by: request.from, offer))
-            case let command: handle(.asked(number, by: request.from, command))
-            }
-        } catch {
-            reply(
-                OperatorAnswer(
-                    .usage,
-                    "controller \(settings.id) does not understand the request: if it is older than your holdfast, upgrade it (\(error))"
-                ),
-                to: number
-            )
-        }
-    }
-
-    /// Tries what the plan names, files too: beside the actor, which has agents to answer.
-    private nonisolated func judge(
-        _ reading: PlanReading,
-        _ facts: LintFacts,
-        source: String,
-        reason: String,
-        dryRun: Bool
-    ) async -> PlanOffer {
-        var rota: String?
-        if let plan = reading.plan { rota = await ports.rotas?.obstacle(in: plan, at: ports.time.now.wall) }
-        return PlanOffer(
-            reading,
-            facts: facts,
-            dns: ports.dns,
-            notifiers: ports.notifiers,
-            rota: rota,
-            source: source,
-            reason: reason,
-            dryRun: dryRun
-        )
-    }
-
-    private func showJournal(after: JournalPosition, limit: Int, to kinds: Int?, for number: RequestNumber) async {
-        do throws(PortError) {
-            var records = try await ports.store.records(after: after, limit: min(max(limit, 0), Self.recordsAtOnce))
-            for index in records.indices { records[index].event = records[index].event.readable(by: kinds) }
-            reply(OperatorAnswer(.done, "", body: .journal(records)), to: number)
-        } catch {
-            let outcome: OperatorAnswer.Outcome = error.code == .unavailable ? .noQuorumOrLeader : .failed
-            reply(OperatorAnswer(outcome, error.message), to: number)
-        }
-    }
-
-    private func showBackup(after: JournalPosition, for number: RequestNumber) async {
-        guard let source = ports.backups else {
-            return reply(OperatorAnswer(.refused, "the store of this controller cannot be backed up"), to: number)
-        }
-        do throws(PortError) {
-            let page = try await source.backup(after: after, at: ports.time.now.wall)
-            reply(OperatorAnswer(.done, "", body: .backup(page)), to: number)
-        } catch {
-            reply(OperatorAnswer(.failed, error.message), to: number)
-        }
-    }
-
-    func reply(_ answer: OperatorAnswer, to number: RequestNumber) {
-        guard let id = requests.take(number) else { return }
-        // Of ten thousand agents it is a second's work, in which others would wait for their answers.
-        if machine != nil, case .agents = answer.body { return jobs.add(.answer(id, answer)) }
-        ports.gateway.answer(id, with: OperatorJSON.body(of: answer))
+    package init(
+        time: any TimeSource,
+        store: any CoordinationStore,
+        gateway: any AgentGateway,
+        plans: any PlanParser,
+        dns: any DNSProviderFactory,
+        notifiers: any NotifierFactory,
+        web: any WebProbe,
+        backups: (any BackupSource)? = nil,
+        supervisor: any ServiceManager = NoServiceManager(),
+        rotas: (any RotaReader)? = nil,
+        links: (any LinkMaker)? = nil
+    ) {
+        self.time = time
+        self.store = store
+        self.gateway = gateway
+        self.plans = plans
+        self.dns = dns
+        self.notifiers = notifiers
+        self.web = web
+        self.backups = backups
+        self.supervisor = supervisor
+        self.rotas = rotas
+        self.links = links
     }
 }
