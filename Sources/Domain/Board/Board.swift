@@ -153,3 +153,26 @@ package struct VerdictOpinion: Hashable, Codable, Sendable {
         self.verdict = verdict
     }
 }
+
+/// The region and the address of a controller, as it reported them at its start.
+package struct ControllerPlace: Hashable, Codable, Sendable {
+    package var region: RegionID
+    /// `host:port` for operators; `nil` if it does not know its address.
+    package var address: String?
+
+    package init(region: RegionID, address: String? = nil) {
+        self.region = region
+        self.address = address
+    }
+}
+
+/// One process of one controller.
+package struct ControllerProcess: Hashable, Sendable {
+    package var controller: ControllerID
+    package var process: ProcessNumber
+
+    package init(controller: ControllerID, process: ProcessNumber) {
+        self.controller = controller
+        self.process = process
+    }
+}

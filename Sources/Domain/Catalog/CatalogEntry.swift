@@ -1,3 +1,57 @@
+/// A closed set of things that a plan can name after `uses:`.
+///
+/// To add one: a case in its enumeration, and its value in the same file. The compiler then names the factory that does not make it yet.
+package protocol Kind: RawRepresentable, CaseIterable, Hashable, Sendable where RawValue == String {
+    /// What one of them is called in a message, for example `step`.
+    static var noun: String { get }
+
+    var entry: CatalogEntry { get }
+}
+
+extension Kind {
+    /// The names that may stand after `uses:`.
+    package static var knownNames: [String] { allCases.map(\.rawValue) }
+}
+
+/// What a plan names after `uses:`, looked up once: when it is read.
+package struct Use<SomeKind: Kind>: Sendable {
+    /// As the plan writes it.
+    package let name: String
+    /// `nil` if this version has no such kind. Lint refuses that, but a newer controller may have accepted the plan.
+    package let kind: SomeKind?
+
+    package init(_ name: String) {
+        self.name = name
+        kind = SomeKind(rawValue: name)
+    }
+
+    package init(_ kind: SomeKind) {
+        name = kind.rawValue
+        self.kind = kind
+    }
+}
+
+extension Use: Hashable {
+    package static func == (left: Self, right: Self) -> Bool { left.name == right.name }
+    package func hash(into hasher: inout Hasher) { hasher.combine(name) }
+}
+
+extension Use: ExpressibleByStringLiteral, CustomStringConvertible, CustomDebugStringConvertible {
+    package init(stringLiteral name: String) { self.init(name) }
+    package var description: String { name }
+    package var debugDescription: String { name.debugDescription }
+}
+
+// In JSON it is the name alone.
+extension Use: Codable {
+    package init(from decoder: any Decoder) throws { self.init(try decoder.singleValueContainer().decode(String.self)) }
+
+    package func encode(to encoder: any Encoder) throws {
+        var container = encoder.singleValueContainer()
+        try container.encode(name)
+    }
+}
+
 /// What one kind of step, check, DNS provider or channel means, needs and gives.
 package struct CatalogEntry: Hashable, Sendable {
     /// Where the names of its outputs come from.
@@ -74,5 +128,127 @@ package struct ParameterDescription: Hashable, Sendable {
 
     package static func optional(_ name: String, _ type: ParameterType, _ meaning: String) -> ParameterDescription {
         ParameterDescription(name: name, type: type, isRequired: false, meaning: meaning)
+    }
+}
+
+package indirect enum ParameterType: Hashable, Sendable {
+    case text
+    /// `http://…` or `https://…`.
+    case url
+    /// A host name or an address, with a port where it is not the usual one.
+    case host
+    /// An IP address without a port.
+    case address
+    /// The name of a DNS zone.
+    case zone
+    /// A name that customers ask for; it may begin with `*.`.
+    case domain
+    /// An e-mail address without a name.
+    case email
+    /// The absolute path of a file on every host that needs it.
+    case file
+    case duration
+    /// In UTC, to the second.
+    case time
+    case flag
+    case number(ClosedRange<Int>)
+    case decimal
+    /// One of a few words.
+    case choice([String])
+    case list(ParameterType)
+    /// Names with a text, number or flag each, which reach a command as environment variables.
+    case settings
+    case either(ParameterType, ParameterType)
+
+    /// The name of something in the agents' own files.
+    case agents(AgentNoun)
+
+    // Names of things that stand elsewhere in the plan.
+    case region
+    case dnsGroup
+    case channel
+
+    /// The type for people.
+    package var text: String {
+        switch self {
+        case .text: "a text"
+        case .url: "a URL (http://… or https://…)"
+        case .host: "a host name or address, optionally with :port"
+        case .address: "an IP address"
+        case .zone: "a domain name such as example.com"
+        case .file: "the absolute path of a file"
+        case .domain: "a domain name such as www.example.com"
+        case .email: "an address such as on-call@example.com, without a name"
+        case .duration: "a duration such as 2s"
+        case .time: "a time such as 2026-12-20T02:00:00Z"
+        case .flag: "true or false"
+        case .number(let range): "a whole number from \(range.lowerBound) to \(range.upperBound)"
+        case .decimal: "a number such as 0.5"
+        case .choice(let words): (words.count > 1 ? "one of " : "") + words.joined(separator: ", ")
+        case .list(let element): "a list, each item \(element.text)"
+        case .settings: "a table of names (letters, digits, _) with a text, number or flag each"
+        case .either(let first, let second): "\(first.text), or \(second.text)"
+        case .agents(let noun): "the name that a \(noun.rawValue) has in agent.yaml, not a path or a command"
+        case .region: "a region of the plan, {{target}} or {{source}}"
+        case .dnsGroup: "a name under dns"
+        case .channel: "a name under communications.channels"
+        }
+    }
+}
+
+extension ParameterType {
+    /// Whether the value has this type. A text with `{{…}}` in it is not known yet and passes wherever a text may stand.
+    package func accepts(_ value: Parameter) -> Bool {
+        switch (self, value) {
+        case (.list(let element), .list(let items)): !items.isEmpty && items.allSatisfy { element.accepts($0) }
+        case (.settings, .table(let table)): Self.areSettings(table)
+        case (.either(let first, let second), _): first.accepts(value) || second.accepts(value)
+        case (.flag, .flag): true
+        case (.number(let range), .number(let number)): Int(exactly: number).map { range.contains($0) } ?? false
+        case (.decimal, .number): true
+        case (.text, _): value.scalarText != nil
+        case (_, .text(let text)): text.contains("{{") ? isText : accepts(text)
+        case (_, _): false
+        }
+    }
+
+    private func accepts(_ text: String) -> Bool {
+        switch self {
+        case .text: true
+        case .agents: HookName(text).isWellFormed
+        case .region, .dnsGroup, .channel: !text.isEmpty
+        case .url: WebAddress(text) != nil
+        case .host: HostAndPort(text) != nil
+        case .address: InternetAddress(text) != nil
+        case .zone: HostName.isHostName(text)
+        case .domain: HostName.isHostName(text.hasPrefix("*.") ? text.dropFirst(2) : text[...])
+        case .email: EmailAddress.isOne(text)
+        case .file: text.hasPrefix("/") && text.utf8.count > 1
+        case .duration: Duration(text: text).map { $0 > .zero } ?? false
+        case .time: Timestamp(written: text) != nil
+        case .choice(let words): words.contains(text)
+        case .flag, .number, .decimal, .list, .settings, .either: false
+        }
+    }
+
+    /// Whether its values are written as texts, so that a template may stand for one.
+    private var isText: Bool {
+        switch self {
+        case .flag, .number, .decimal, .list, .settings, .either: false
+        case .text, .url, .host, .address, .zone, .domain, .email, .file, .duration, .time, .choice, .agents, .region,
+            .dnsGroup, .channel:
+            true
+        }
+    }
+
+    /// Names that differ in case only would be one variable.
+    private static func areSettings(_ table: Parameters) -> Bool {
+        table.allSatisfy { isSettingName($0) && $1.scalarText != nil }
+            && Set(table.keys.map { $0.uppercased() }).count == table.count
+    }
+
+    /// What may be part of the name of an environment variable (POSIX.1-2017, 8.1).
+    private static func isSettingName(_ name: String) -> Bool {
+        !name.isEmpty && name.utf8.allSatisfy { $0.isLetter || $0.isDigit || $0 == UInt8(ascii: "_") }
     }
 }

@@ -40,7 +40,6 @@ package enum CheckKind: String, Kind {
         }
     }
 
-    /// The defaults of a check of this kind.
     package var defaults: CheckDefinition {
         CheckDefinition(id: "", uses: Use(self), every: traits.every, timeout: traits.timeout, measures: traits.measure)
     }
@@ -53,9 +52,6 @@ package enum CheckKind: String, Kind {
 
     /// Whether it looks at a database of the agent's own host.
     package var looksAtDatabase: Bool { traits.subject == .database }
-
-    /// Whether it looks at data that only regions have in which the application can run, and that other regions do not see.
-    package var looksAtOwnData: Bool { traits.subject == .database || traits.subject == .backup }
 
     /// Whether it asks a service of AWS, which does not show whether customers reach a region.
     package var asksAWS: Bool {
@@ -212,6 +208,42 @@ extension CheckKind {
         // Backups are rare, and listing a big directory takes a while.
         every: .seconds(30),
         timeout: .seconds(20)
+    )
+}
+
+// What a recovery will rest on.
+extension CheckKind {
+    private static let bucketTraits = Traits(
+        entry: CatalogEntry(
+            meaning: "Fails if an S3 bucket keeps no versions of its objects.",
+            parameters: [
+                .required("service", .agents(.service), "its name in agent.yaml"),
+                .optional("replicated", .flag, "true: also fails if no rule copies its objects to another bucket"),
+            ]
+        ),
+        subject: .service,
+        every: .seconds(3600),
+        timeout: .seconds(30)
+    )
+
+    private static let parameterTraits = Traits(
+        entry: CatalogEntry(
+            meaning: "Fails if a parameter of the application is empty.",
+            parameters: [.required("parameter", .agents(.parameter), "its name in agent.yaml")]
+        ),
+        subject: .parameter,
+        every: .seconds(300),
+        timeout: .seconds(20)
+    )
+
+    private static let cloudFormationTraits = Traits(
+        entry: CatalogEntry(
+            meaning: "Fails if a stack of AWS CloudFormation is not what its template in a git repository says.",
+            parameters: [.required("service", .agents(.service), "its name in agent.yaml")]
+        ),
+        subject: .service,
+        every: .seconds(3600),
+        timeout: .seconds(120)
     )
 }
 

@@ -28,3 +28,199 @@ package struct DatedEvent: Hashable, Sendable {
 
     package init(_ event: JournalEvent, at time: Timestamp) { (self.event, at) = (event, time) }
 }
+
+/// One thing that happened and is remembered, by what it is about. The state of a cluster is the fold of these events
+/// (handbook, 2).
+package enum JournalEvent: Hashable, Sendable {
+    case controllers(ControllersEvent)
+    case agent(AgentEvent)
+    case plan(PlanEvent)
+    case freeze(FreezeEvent)
+    case failover(FailoverEvent)
+    case execution(ExecutionEvent)
+    case question(QuestionEvent)
+    case incident(IncidentEvent)
+    case notification(NotificationEvent)
+    case dns(DNSEvent)
+    case exposure(ExposureEvent)
+    case followUp(FollowUpEvent)
+
+    /// The execution that it is about.
+    package var execution: ExecutionID? {
+        switch self {
+        case .execution(let event): event.execution
+        case .controllers, .agent, .plan, .freeze, .failover, .question, .incident, .notification, .dns, .exposure,
+            .followUp:
+            nil
+        }
+    }
+
+    /// The application that it is about, if any.
+    package var application: ApplicationID? {
+        switch self {
+        case .plan(let event): event.application
+        case .freeze(let event): event.application
+        case .failover(let event): event.application
+        case .execution(let event): event.application
+        case .question(let event): event.application
+        case .dns(let event): event.application
+        case .followUp(let event): event.application
+        case .controllers, .agent, .incident, .notification, .exposure: nil
+        }
+    }
+
+    /// The incident that it is about, if any.
+    package var incident: IncidentID? {
+        switch self {
+        case .incident(let event): event.incident
+        case .notification(let event): event.incident
+        case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .dns, .exposure, .followUp: nil
+        }
+    }
+
+    /// The person behind it.
+    package var author: OperatorName? {
+        switch self {
+        case .controllers(let event): event.author
+        case .agent(let event): event.author
+        case .plan(let event): event.author
+        case .freeze(let event): event.author
+        case .execution(let event): event.author
+        case .question(let event): event.author
+        case .incident(let event): event.author
+        case .dns(let event): event.author
+        case .followUp(let event): event.author
+        case .failover, .notification, .exposure: nil
+        }
+    }
+
+    /// The event in one line for people.
+    package var summary: String {
+        switch self {
+        case .controllers(let event): event.summary
+        case .agent(let event): event.summary
+        case .plan(let event): event.summary
+        case .freeze(let event): event.summary
+        case .failover(let event): event.summary
+        case .execution(let event): event.summary
+        case .question(let event): event.summary
+        case .incident(let event): event.summary
+        case .notification(let event): event.summary
+        case .dns(let event): event.summary
+        case .exposure(let event): event.summary
+        case .followUp(let event): event.summary
+        }
+    }
+}
+
+extension OperatorName? {
+    /// The person who did it, at the end of a clause; empty if there was none.
+    package var byline: String { map { " by \($0)" } ?? "" }
+}
+
+/// An event is stored under its subject and its kind: `{"incident":{"noted":{…}}}`.
+extension JournalEvent: Codable {
+    private enum Subject: String, CodingKey {
+        case controllers
+        case agent
+        case plan
+        case freeze
+        case failover
+        case execution
+        case question
+        case incident
+        case notification
+        case dns
+        case exposure
+        case followUp
+    }
+
+    package init(from decoder: any Decoder) throws {
+        let fields = try decoder.container(keyedBy: Subject.self)
+        guard let subject = fields.allKeys.first, fields.allKeys.count == 1 else {
+            let context = DecodingError.Context(
+                codingPath: fields.codingPath,
+                debugDescription: "an event has one subject"
+            )
+            throw DecodingError.typeMismatch(JournalEvent.self, context)
+        }
+        func event<Event: Decodable>() throws -> Event { try fields.decode(Event.self, forKey: subject) }
+        self =
+            switch subject {
+            case .controllers: .controllers(try event())
+            case .agent: .agent(try event())
+            case .plan: .plan(try event())
+            case .freeze: .freeze(try event())
+            case .failover: .failover(try event())
+            case .execution: .execution(try event())
+            case .question: .question(try event())
+            case .incident: .incident(try event())
+            case .notification: .notification(try event())
+            case .dns: .dns(try event())
+            case .exposure: .exposure(try event())
+            case .followUp: .followUp(try event())
+            }
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var fields = encoder.container(keyedBy: Subject.self)
+        switch self {
+        case .controllers(let event): try fields.encode(event, forKey: .controllers)
+        case .agent(let event): try fields.encode(event, forKey: .agent)
+        case .plan(let event): try fields.encode(event, forKey: .plan)
+        case .freeze(let event): try fields.encode(event, forKey: .freeze)
+        case .failover(let event): try fields.encode(event, forKey: .failover)
+        case .execution(let event): try fields.encode(event, forKey: .execution)
+        case .question(let event): try fields.encode(event, forKey: .question)
+        case .incident(let event): try fields.encode(event, forKey: .incident)
+        case .notification(let event): try fields.encode(event, forKey: .notification)
+        case .dns(let event): try fields.encode(event, forKey: .dns)
+        case .exposure(let event): try fields.encode(event, forKey: .exposure)
+        case .followUp(let event): try fields.encode(event, forKey: .followUp)
+        }
+    }
+}
+
+/// The kinds of journal records grow with the versions of Holdfast. A reader that meets one it does not know cannot go on: such a
+/// controller could never lead again.
+package enum JournalKinds {
+    /// Raise it with every new kind of event or subject, and tell ``JournalEvent/readable(by:)`` what earlier readers get.
+    package static let newest = 3
+}
+
+extension JournalEvent {
+    /// The event in kinds that a reader knows; `nil` stands for one that does not say which.
+    package func readable(by kinds: Int?) -> JournalEvent {
+        let kinds = kinds ?? 1
+        guard kinds < JournalKinds.newest else { return self }
+        if case .incident(.opened(let id, let subject, let title)) = self, !subject.isReadable(by: kinds) {
+            return .incident(.opened(id: id, subject: .quorum, title: title))
+        }
+        guard kinds < 2 else { return self }
+        let note = JournalEvent.incident(.noted(id: incident ?? "none", text: summary, by: author))
+        switch self {
+        case .followUp, .incident(.handedOver), .incident(.escalated), .incident(.announced): return note
+        case .question(.asked(let question)):
+            return switch question.subject {
+            case .announcement, .drill: note
+            case .scenario, .step: self
+            }
+        case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .incident, .notification, .dns,
+            .exposure:
+            return self
+        }
+    }
+}
+
+extension IncidentSubject {
+    fileprivate func isReadable(by kinds: Int) -> Bool {
+        switch self {
+        case .certificates, .shortages: kinds >= 3
+        case .obstacles, .controller, .store: kinds >= 2
+        case .region, .verdict, .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill,
+            .exposure,
+            .restored, .verdicts, .quorum:
+            true
+        }
+    }
+}

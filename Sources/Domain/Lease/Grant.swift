@@ -1,3 +1,19 @@
+/// Where an application is active, and under which epoch.
+package struct Assignment: Hashable, Codable, Sendable {
+    package var epoch: Epoch
+    package var region: RegionID
+    /// The epoch whose runbook has reached its `activate` step: `/active` answers 200 only under an activated epoch.
+    package var activatedEpoch: Epoch
+
+    package init(epoch: Epoch, region: RegionID, activatedEpoch: Epoch) {
+        self.epoch = epoch
+        self.region = region
+        self.activatedEpoch = activatedEpoch
+    }
+
+    package var isActivated: Bool { activatedEpoch == epoch }
+}
+
 /// Permission to write for a bounded time, from one controller to one guardian process (safety contract, 3.1 rule 1).
 package struct Grant: Hashable, Codable, Sendable {
     package var epoch: Epoch
@@ -33,5 +49,41 @@ package struct AgentProcess: Hashable, Comparable, Codable, Sendable {
 
     package static func < (left: AgentProcess, right: AgentProcess) -> Bool {
         (left.agent, left.process) < (right.agent, right.process)
+    }
+}
+
+/// The last grants that a controller leaves to guardians at a planned stop, so that its restart fences no region
+/// (safety contract, 3.1 "Availability of leases"): they are longer, and stored before they are given. Its next process
+/// counts as having granted them.
+package struct HandOver: Hashable, Codable, Sendable {
+    /// A grant that outlasts its controller's process.
+    package struct Entry: Hashable, Codable, Sendable {
+        package var application: ApplicationID
+        package var guardian: AgentProcess
+        package var epoch: Epoch
+        /// The highest report of the guardian that this controller answers with any grant.
+        package var report: ReportNumber
+        package var terms: LeaseTerms
+
+        package init(
+            application: ApplicationID,
+            guardian: AgentProcess,
+            epoch: Epoch,
+            report: ReportNumber,
+            terms: LeaseTerms
+        ) {
+            self.application = application
+            self.guardian = guardian
+            self.epoch = epoch
+            self.report = report
+            self.terms = terms
+        }
+    }
+
+    /// By application and guardian.
+    package var entries: [Entry]
+
+    package init(_ entries: [Entry] = []) {
+        self.entries = entries.sorted { ($0.application, $0.guardian) < ($1.application, $1.guardian) }
     }
 }

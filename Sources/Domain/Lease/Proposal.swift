@@ -67,6 +67,17 @@ package enum FailoverCause: Hashable, Codable, Sendable {
 
     /// The drill that the move is part of, if it is part of one.
     package var drill: DrillID? { order?.drill }
+
+    /// Why, in a few words.
+    package var summary: String {
+        switch self {
+        case .scenario(let scenario, let verdict): "scenario \(scenario) on verdict \(verdict.rawValue)"
+        case .failover(let order): "failover by \(order.by): \(order.reason)"
+        case .switchover(let order): "switchover by \(order.by): \(order.reason)"
+        case .failback(let order): "failback by \(order.by): \(order.reason)"
+        case .declaration(let order): "declared by \(order.by): \(order.reason)"
+        }
+    }
 }
 
 /// The person who ordered it, the reason, and the risks that this person accepts.
@@ -128,5 +139,71 @@ package struct Vote: Hashable, Codable, Sendable {
         self.application = application
         self.epoch = epoch
         self.proposal = proposal
+    }
+}
+
+/// One gate that does not let a failover pass, with its figures (safety contract, 3.2).
+package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
+    /// The gates, in the order in which they are listed to people.
+    package enum Gate: String, Hashable, Codable, Sendable, CaseIterable {
+        case restored
+        case freeze
+        case plan
+        case mode
+        case coolDown
+        case otherExecution
+        case simultaneousFailovers
+        case targetHealth
+        case targetHealthier
+        case dataLoss
+        case readiness
+
+        /// As people read it: `target-health`. JSON keeps the raw value.
+        package var name: String {
+            rawValue.map { $0.isUppercase ? "-\($0.lowercased())" : String($0) }.joined()
+        }
+    }
+
+    package var gate: Gate
+    /// One sentence with the figures.
+    package var reason: String
+
+    package init(_ gate: Gate, _ reason: String) {
+        self.gate = gate
+        self.reason = reason
+    }
+
+    package var description: String { "\(gate.name): \(reason)" }
+}
+
+/// The data loss if a standby took over now (safety contract, 3.2, data-loss gate).
+package struct LossEstimate: Hashable, Codable, Sendable {
+    /// Where the standby's data come from.
+    package enum Origin: String, Hashable, Codable, Sendable {
+        /// Nothing follows the source: they have to be restored.
+        case backup
+    }
+
+    /// From the source's last write that the standby surely has, to the end of the source's writes.
+    package var loss: Duration
+    /// The bytes that the standby had not yet received at its last sample, if known.
+    package var gapBytes: Double?
+    /// How old the sample is.
+    package var sampleAge: Duration
+    /// `nil` where the standby follows the source.
+    package var origin: Origin?
+
+    package var summary: String {
+        let restored = origin == .backup ? " after a restore of the newest backup" : ""
+        let age = sampleAge.roundedUp.text
+        let sample = gapBytes.map { "the standby was \(Int64($0)) bytes behind \(age) ago" } ?? "measured \(age) ago"
+        return "\(loss.roundedUp.text) of writes\(restored) (\(sample))"
+    }
+
+    package init(loss: Duration, gapBytes: Double?, sampleAge: Duration, origin: Origin? = nil) {
+        self.loss = loss
+        self.gapBytes = gapBytes
+        self.sampleAge = sampleAge
+        self.origin = origin
     }
 }

@@ -14,7 +14,6 @@ package struct HookKey: Hashable, Codable, Sendable {
 
 /// An order to an agent to run one of its own hooks. It can never make a host run anything else.
 package struct HookOrder: Hashable, Sendable {
-    /// The purpose of the order.
     package enum Purpose: String, Hashable, Codable, Sendable {
         case run
         /// Only say what became of it: nothing is started but the hook's own `inspect` command.
@@ -95,7 +94,7 @@ package struct PrintedEnd: Hashable, Sendable {
 /// The state of a hook order.
 package struct HookStatus: Hashable, Sendable {
     package enum State: Hashable, Sendable {
-        /// Never started here, by a ledger that would know.
+        /// The ledger is intact and has no entry: it was never started here.
         case notStarted
         case running
         case succeeded(outputs: [String: String])

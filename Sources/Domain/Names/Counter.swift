@@ -57,7 +57,6 @@ package struct PlanVersion: Counter {
     package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// Version of the set of controllers.
 package struct ControllerSetVersion: Counter {
     package let rawValue: UInt64
     package init(rawValue: UInt64) { self.rawValue = rawValue }

@@ -80,12 +80,33 @@ package struct DatabaseName: Identifier {
 package struct BackupName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
+
+    /// The hook of the agents that have these backups: it tests whether the newest can be restored.
+    package var testHook: HookName { HookName("\(Self.test).\(self)") }
+
+    /// Its name in the steps of a runbook.
+    package static let test = "\(prefix)test"
+
+    /// How the parameters of the test are named that are queries: with their number, from 1 on.
+    package static let query = "query_"
+
+    /// How the names of these hooks begin, and no others.
+    package static let prefix = "backup."
 }
 
 /// A parameter of an application that an agent's own file names, such as where its database is.
 package struct ParameterName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
+
+    /// The hook of the agents that have the parameter: it gives it a value.
+    package var setHook: HookName { HookName("\(Self.set).\(self)") }
+
+    /// Its name in the steps of a runbook.
+    package static let set = "\(prefix)set"
+
+    /// How the names of these hooks begin, and no others.
+    package static let prefix = "parameter."
 }
 
 /// A service of an application that an agent's own file names, such as a unit of systemd or a Lambda function.

@@ -105,6 +105,17 @@ package enum StepResult: Hashable, Codable, Sendable {
     case interrupted(reason: String)
     /// It may or may not have taken effect, and looking at the world did not tell.
     case inDoubt(reason: String)
+
+    /// How it ended, in a few words.
+    package var summary: String {
+        switch self {
+        case .succeeded(_, let summary): summary.isEmpty ? "succeeded" : "succeeded: \(summary)"
+        case .failed(let reason): "failed: \(reason)"
+        case .refused(let reason): "refused: \(reason)"
+        case .inDoubt(let reason): "is in doubt: \(reason)"
+        case .interrupted: "interrupted"
+        }
+    }
 }
 
 /// How a whole execution ended.

@@ -1,0 +1,77 @@
+/// Records about the controllers themselves.
+package enum ControllersEvent: Hashable, Codable, Sendable {
+    case leaderElected(controller: ControllerID)
+    /// A change of the set began, or has ended: in the new set, or back in the old one (safety contract, 3.1 rule 7).
+    /// `by` is `nil` where the leader completes what a person began.
+    case setChanged(ControllerSetDescription, by: OperatorName?, reason: String)
+    /// The records after this one continue from a backup that ended with the record before it (rule 8).
+    case restored(Restoration)
+}
+
+extension ControllersEvent {
+    var author: OperatorName? {
+        switch self {
+        case .leaderElected: nil
+        case .setChanged(_, let by, _): by
+        case .restored(let restoration): restoration.by.first
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .leaderElected(let controller): "\(controller) leads"
+        case .setChanged(let set, let by, let reason): "controllers are \(set.summary)\(by.byline): \(reason)"
+        case .restored(let restoration):
+            "restored up to the record before this one by \(restoration.by.map(\.rawValue).joined(separator: " and ")), controllers are \(restoration.controllers.summary): \(restoration.reason)"
+        }
+    }
+}
+
+/// Records about an agent.
+package enum AgentEvent: Hashable, Codable, Sendable {
+    case enrolled(agent: AgentID, region: RegionID)
+    case drained(agent: AgentID, isDrained: Bool, by: OperatorName, reason: String)
+}
+
+extension AgentEvent {
+    var author: OperatorName? {
+        switch self {
+        case .enrolled: nil
+        case .drained(_, _, let by, _): by
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .enrolled(let agent, let region): "agent \(agent) of \(region) enrolled"
+        case .drained(let agent, let isDrained, let by, let reason):
+            "agent \(agent) \(isDrained ? "drained" : "back in use") by \(by): \(reason)"
+        }
+    }
+}
+
+/// Records about a plan.
+package enum PlanEvent: Hashable, Codable, Sendable {
+    case applied(version: PlanVersion, plan: Plan, source: String, by: OperatorName, reason: String)
+}
+
+extension PlanEvent {
+    var application: ApplicationID {
+        switch self {
+        case .applied(_, let plan, _, _, _): plan.application
+        }
+    }
+
+    var author: OperatorName {
+        switch self {
+        case .applied(_, _, _, let by, _): by
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .applied(let version, let plan, _, let by, let reason):
+            "plan of \(plan.application) version \(version) applied by \(by): \(reason)"
+        }
+    }
+}

@@ -1,0 +1,165 @@
+/// Records about an incident.
+package enum IncidentEvent: Hashable, Codable, Sendable {
+    case opened(id: IncidentID, subject: IncidentSubject, title: String)
+    /// The trouble concerns this application too.
+    case joined(id: IncidentID, application: ApplicationID)
+    /// For this application it is over.
+    case left(id: IncidentID, application: ApplicationID, reason: String)
+    case noted(id: IncidentID, text: String, by: OperatorName?)
+    /// With a channel, the name is what its service or the person said; without one, an operator's certificate proves it.
+    case acknowledged(id: IncidentID, by: OperatorName, channel: ChannelID? = nil)
+    /// Another person leads the work on it.
+    case handedOver(id: IncidentID, to: OperatorName, by: OperatorName)
+    /// No one had acknowledged it, so that these are paged too.
+    case escalated(id: IncidentID, application: ApplicationID, to: [ChannelID])
+    /// Customers read this of it, or that it is over.
+    case announced(id: IncidentID, application: ApplicationID, channel: ChannelID, text: String, isOver: Bool)
+    case resolved(id: IncidentID, by: OperatorName?, reason: String)
+}
+
+extension IncidentEvent {
+    var incident: IncidentID {
+        switch self {
+        case .opened(let id, _, _), .joined(let id, _), .left(let id, _, _), .noted(let id, _, _),
+            .acknowledged(let id, _, _), .handedOver(let id, _, _), .escalated(let id, _, _),
+            .announced(let id, _, _, _, _),
+            .resolved(let id, _, _):
+            id
+        }
+    }
+
+    var author: OperatorName? {
+        switch self {
+        case .opened, .joined, .left, .escalated, .announced: nil
+        case .noted(_, _, let by): by
+        case .acknowledged(_, let by, _), .handedOver(_, _, let by): by
+        case .resolved(_, let by, _): by
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .opened(let id, _, let title): "incident \(id): \(title)"
+        case .joined(let id, let application): "incident \(id) concerns \(application)"
+        case .left(let id, let application, let reason): "incident \(id) is over for \(application): \(reason)"
+        case .noted(let id, let text, let by?): "note by \(by) on \(id): \(text)"
+        case .noted(let id, let text, nil): "incident \(id): \(text)"
+        case .acknowledged(let id, let by, let channel):
+            "incident \(id) acknowledged by \(by)" + (channel.map { " through \($0)" } ?? "")
+        case .handedOver(let id, let person, let by): "incident \(id) handed over to \(person) by \(by)"
+        case .escalated(let id, _, let channels):
+            "incident \(id) escalated to \(channels.map(\.rawValue).joined(separator: ", "))"
+        case .announced(let id, _, let channel, let text, _):
+            "incident \(id): customers are told on \(channel): \(text)"
+        case .resolved(let id, let by, let reason): "incident \(id) resolved\(by.byline): \(reason)"
+        }
+    }
+}
+
+/// Records about the delivery of notifications.
+package enum NotificationEvent: Hashable, Codable, Sendable {
+    /// Earlier releases did not say the severity, nor the incident.
+    case delivered(
+        deduplicationKey: String,
+        channel: ChannelID,
+        title: String,
+        severity: Notification.Severity? = nil,
+        incident: IncidentID? = nil
+    )
+    case failed(
+        deduplicationKey: String,
+        channel: ChannelID,
+        title: String,
+        reason: String,
+        incident: IncidentID? = nil
+    )
+}
+
+extension NotificationEvent {
+    var incident: IncidentID? {
+        switch self {
+        case .delivered(_, _, _, _, let incident), .failed(_, _, _, _, let incident): incident
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .delivered(_, let channel, let title, _, _): "notified \(channel): \(title)"
+        case .failed(_, let channel, let title, let reason, _): "could not notify \(channel): \(title) (\(reason))"
+        }
+    }
+}
+
+/// Records about a question to people.
+package enum QuestionEvent: Hashable, Codable, Sendable {
+    case asked(Question)
+    case answered(question: QuestionID, isApproved: Bool, by: OperatorName, reason: String)
+    case withdrawn(question: QuestionID, reason: String)
+}
+
+extension QuestionEvent {
+    /// Only the question itself names its application.
+    var application: ApplicationID? {
+        switch self {
+        case .asked(let question): question.application
+        case .answered, .withdrawn: nil
+        }
+    }
+
+    var author: OperatorName? {
+        switch self {
+        case .answered(_, _, let by, _): by
+        case .asked, .withdrawn: nil
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .asked(let question): "question \(question.id): \(question.text)"
+        case .answered(let question, let isApproved, let by, let reason):
+            "question \(question) \(isApproved ? "approved" : "rejected") by \(by): \(reason)"
+        case .withdrawn(let question, let reason): "question \(question) withdrawn: \(reason)"
+        }
+    }
+}
+
+/// Records about what people owe: what they have promised, and reviews of plans.
+package enum FollowUpEvent: Hashable, Codable, Sendable {
+    case promised(PromisedAction, by: OperatorName)
+    case done(action: ActionID, by: OperatorName, reason: String)
+    case reviewed(application: ApplicationID, version: PlanVersion, by: OperatorName, reason: String)
+    case reminded(FollowUp)
+    /// The databases, backups, parameters and services on the application's hosts are others than before.
+    case equipped(application: ApplicationID, with: [String])
+}
+
+extension FollowUpEvent {
+    var application: ApplicationID? {
+        switch self {
+        case .promised(let action, _): action.application
+        case .reviewed(let application, _, _, _), .reminded(.review(let application)), .equipped(let application, _):
+            application
+        case .done, .reminded(.action): nil
+        }
+    }
+
+    var author: OperatorName? {
+        switch self {
+        case .promised(_, let by), .done(_, let by, _), .reviewed(_, _, let by, _): by
+        case .reminded, .equipped: nil
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .promised(let action, let by): "action \(action.id) of \(action.owner) noted by \(by): \(action.text)"
+        case .done(let action, let by, let reason): "action \(action) is done, says \(by): \(reason)"
+        case .reviewed(let application, let version, let by, let reason):
+            "plan of \(application) version \(version) reviewed by \(by): \(reason)"
+        case .reminded(.action(let action)): "people were reminded of action \(action)"
+        case .reminded(.review(let application)): "people were reminded to review the plan of \(application)"
+        case .equipped(let application, let equipment):
+            "hosts of \(application) have \(equipment.isEmpty ? "no databases or services" : equipment.joined(separator: ", "))"
+        }
+    }
+}

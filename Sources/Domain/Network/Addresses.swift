@@ -1,0 +1,216 @@
+/// Names of hosts and of DNS records.
+package enum HostName {
+    /// Whether the text is a host name: labels of letters, digits and inner hyphens (RFC 1123, 2.1). An underscore is let
+    /// through, since names of services use it (RFC 8552). A last label of digits only would be an address.
+    package static func isHostName(_ text: some StringProtocol) -> Bool {
+        let name = text.hasSuffix(".") ? text.dropLast() : text[...]
+        let labels = name.split(separator: ".", omittingEmptySubsequences: false)
+        guard name.utf8.count <= longestName, let last = labels.last, !last.utf8.allSatisfy(\.isDigit) else {
+            return false
+        }
+        return labels.allSatisfy { isLabel(Array($0.utf8)) }
+    }
+
+    /// The name in lower case and without the final dot: equal names are equal texts (RFC 4343).
+    package static func canonical(_ name: some StringProtocol) -> String {
+        let name = name.lowercased()
+        return name.hasSuffix(".") ? String(name.dropLast()) : name
+    }
+
+    /// Whether a name is the zone's own or lies below it.
+    package static func isName(_ name: some StringProtocol, inZone zone: some StringProtocol) -> Bool {
+        let (name, zone) = (canonical(name), canonical(zone))
+        return name == zone || name.hasSuffix("." + zone)
+    }
+
+    private static func isLabel(_ bytes: [UInt8]) -> Bool {
+        let hyphen = UInt8(ascii: "-")
+        guard let first = bytes.first, let last = bytes.last, bytes.count <= longestLabel else { return false }
+        return first != hyphen && last != hyphen
+            && bytes.allSatisfy { $0.isLetter || $0.isDigit || $0 == hyphen || $0 == UInt8(ascii: "_") }
+    }
+
+    // RFC 1035, 2.3.4; the 255 octets of the wire form are 253 characters.
+    private static let longestName = 253
+    private static let longestLabel = 63
+}
+
+/// An IPv4 or IPv6 address, in the one spelling that is compared.
+package enum InternetAddress: Hashable, Sendable {
+    /// Four octets.
+    case v4([UInt8])
+    /// Sixteen octets.
+    case v6([UInt8])
+
+    /// - Returns: `nil` unless there are 4 or 16 octets.
+    package init?(octets: [UInt8]) {
+        switch octets.count {
+        case 4: self = .v4(octets)
+        case 16: self = .v6(octets)
+        case _: return nil
+        }
+    }
+
+    package var octets: [UInt8] {
+        switch self {
+        case .v4(let octets), .v6(let octets): octets
+        }
+    }
+}
+
+extension InternetAddress: CustomStringConvertible {
+    /// `192.0.2.1`, or for IPv6 the form of RFC 5952.
+    package var description: String {
+        switch self {
+        case .v4(let octets): octets.map(String.init).joined(separator: ".")
+        case .v6(let octets): Self.text(of: octets)
+        }
+    }
+
+    /// Reads an address; `nil` for anything else. Leading zeros in IPv4 and zones (`%eth0`) are refused.
+    package init?(_ text: some StringProtocol) {
+        guard let octets = text.contains(":") ? Self.octetsV6(text) : Self.octetsV4(text) else { return nil }
+        self.init(octets: octets)
+    }
+
+    private static func octetsV4(_ text: some StringProtocol) -> [UInt8]? {
+        let parts = text.split(separator: ".", omittingEmptySubsequences: false)
+        let octets = parts.compactMap { part in UInt8(part).flatMap { String($0) == part ? $0 : nil } }
+        return parts.count == 4 && octets.count == 4 ? octets : nil
+    }
+
+    private static func octetsV6(_ text: some StringProtocol) -> [UInt8]? {
+        guard let gap = text.gapOfZeros else {
+            guard let octets = groups(text), octets.count == 16 else { return nil }
+            return octets
+        }
+        guard let head = groups(text[..<gap.lowerBound], mayEndInV4: false), let tail = groups(text[gap.upperBound...]),
+            head.count + tail.count <= 14
+        else { return nil }
+        return head + [UInt8](repeating: 0, count: 16 - head.count - tail.count) + tail
+    }
+
+    /// The octets of groups between colons; the last of an address may be an IPv4 address.
+    private static func groups(_ text: some StringProtocol, mayEndInV4: Bool = true) -> [UInt8]? {
+        guard !text.isEmpty else { return [] }
+        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+        var octets: [UInt8] = []
+        for (position, part) in parts.enumerated() {
+            if mayEndInV4, position == parts.count - 1, let last = octetsV4(part) {
+                octets += last
+            } else {
+                guard (1...4).contains(part.utf8.count), part.allSatisfy(\.isHexDigit),
+                    let group = UInt16(part, radix: 16)
+                else { return nil }
+                octets += [UInt8(group >> 8), UInt8(group & 0xFF)]
+            }
+        }
+        return octets.count <= 16 ? octets : nil
+    }
+
+    private static func text(of octets: [UInt8]) -> String {
+        let groups = stride(from: 0, to: 16, by: 2).map { UInt16(octets[$0]) << 8 | UInt16(octets[$0 + 1]) }
+        let texts = groups.map { String($0, radix: 16) }
+        guard let zeros = longestZeros(groups) else { return texts.joined(separator: ":") }
+        return texts[..<zeros.lowerBound].joined(separator: ":") + "::"
+            + texts[zeros.upperBound...].joined(separator: ":")
+    }
+
+    /// The first of the longest runs of at least two zero groups.
+    private static func longestZeros(_ groups: [UInt16]) -> Range<Int>? {
+        var longest = 0..<0
+        var start = 0
+        for (position, group) in groups.enumerated() {
+            if group != 0 { start = position + 1 }
+            if position + 1 - start > longest.count { longest = start..<(position + 1) }
+        }
+        return longest.count >= 2 ? longest : nil
+    }
+}
+
+extension StringProtocol {
+    /// Where `::` stands; the first one, so that a second is refused as an empty group.
+    fileprivate var gapOfZeros: Range<Index>? {
+        var position = startIndex
+        while position < endIndex {
+            let next = index(after: position)
+            if next < endIndex, self[position] == ":", self[next] == ":" { return position..<index(after: next) }
+            position = next
+        }
+        return nil
+    }
+}
+
+/// Where something listens, as people write it: `HOST`, `HOST:PORT`, `IPv6`, `[IPv6]` or `[IPv6]:PORT`.
+package struct HostAndPort: Hashable, Sendable {
+    /// A name or an address; lower case, without brackets.
+    package let host: String
+    package let port: UInt16?
+
+    /// `nil` for anything else.
+    package init?(_ text: some StringProtocol) {
+        let text = text.lowercased()
+        let portText: Substring?
+        if text.hasPrefix("[") {
+            guard let end = text.firstIndex(of: "]") else { return nil }
+            host = String(text[text.index(after: text.startIndex)..<end])
+            let rest = text[text.index(after: end)...]
+            guard rest.isEmpty || rest.hasPrefix(":"), Self.isVersion6(host) else { return nil }
+            portText = rest.isEmpty ? nil : rest.dropFirst()
+        } else if Self.isVersion6(text) {
+            (host, portText) = (text, nil)
+        } else {
+            let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+            guard parts.count <= 2, HostName.isHostName(parts[0]) || InternetAddress(parts[0]) != nil else {
+                return nil
+            }
+            host = String(parts[0])
+            portText = parts.count == 2 ? parts[1] : nil
+        }
+        guard let portText else {
+            port = nil
+            return
+        }
+        guard portText.utf8.allSatisfy(\.isDigit), let port = UInt16(portText), port > 0 else {
+            return nil
+        }
+        self.port = port
+    }
+
+    private static func isVersion6(_ text: String) -> Bool {
+        if case .v6? = InternetAddress(text) { true } else { false }
+    }
+}
+
+/// The parts of an `http` or `https` URL that a plan's validation looks at (RFC 3986, 3).
+package struct WebAddress: Hashable, Sendable {
+    package let isEncrypted: Bool
+    /// Lower case, without brackets.
+    package let host: String
+    package let port: UInt16
+    /// A user or a password stands before the host.
+    package let hasUserInfo: Bool
+
+    package init?(_ text: some StringProtocol) {
+        let schemes = [("https://", true), ("http://", false)]
+        guard let (scheme, isEncrypted) = schemes.first(where: { text.lowercased().hasPrefix($0.0) }),
+            text.utf8.allSatisfy({ $0 > UInt8(ascii: " ") && $0 != 0x7F })
+        else { return nil }
+        let authority = text.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
+        let hostText = authority.split(separator: "@", omittingEmptySubsequences: false).last ?? ""
+        guard let place = HostAndPort(hostText) else { return nil }
+        self.isEncrypted = isEncrypted
+        host = place.host
+        port = place.port ?? (isEncrypted ? 443 : 80)
+        hasUserInfo = authority.contains("@")
+    }
+}
+
+package enum EmailAddress {
+    /// Whether it is an address alone, such as `on-call@example.com`, without a name.
+    package static func isOne(_ text: String) -> Bool {
+        let parts = text.split(separator: "@", omittingEmptySubsequences: false)
+        return parts.count == 2 && !parts.contains("")
+            && !text.contains { $0.isWhitespace || "<>\",;:\\{}".contains($0) }
+    }
+}

@@ -1,0 +1,96 @@
+/// The figures by which a check that measures the lag of replication tells what it has found. A hook prints them as performance
+/// data.
+package enum ReplicationFigure: String, Sendable {
+    /// The largest possible lag of a standby, by its own knowledge, in seconds.
+    case lag = "replication_lag_seconds"
+    /// The least that a standby had not received, by its own knowledge, in bytes.
+    case gap = "replication_gap_bytes"
+    /// Where the log of a server that takes writes ends: how many bytes were ever written to it.
+    case end = "log_end_bytes"
+    /// 1 if that server is kept from taking writes: another one may have taken its place, whose log continues.
+    case fenced = "log_fenced"
+    /// Where a server that was promoted left the timeline before its own.
+    case fork = "log_fork_bytes"
+    /// Up to where a standby has received the log of its source.
+    case received = "log_received_bytes"
+    /// The data loss of restoring the newest backup, in seconds. It counts if no standby has the data.
+    case restorable = "backup_loss_seconds"
+    /// Which branch of history a place in the log is of; places of different ones cannot be compared.
+    case timeline = "log_timeline"
+}
+
+extension Observation {
+    /// The check's figure about replication, if it is a possible number.
+    package func figure(_ name: ReplicationFigure) -> Double? {
+        // Beyond this a number has no fractions, and neighbouring log positions look equal.
+        figures[name.rawValue].flatMap { (0...0x1p53).contains($0) ? $0 : nil }
+    }
+
+    package func logPosition(_ name: ReplicationFigure) -> LogPosition? {
+        figure(name).map { LogPosition(bytes: UInt64($0)) }
+    }
+}
+
+/// A place in a server's write-ahead log: the number of bytes before it (PostgreSQL 15, 8.20, `pg_lsn`).
+package struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertible {
+    package var bytes: UInt64
+
+    package init(bytes: UInt64) { self.bytes = bytes }
+
+    /// Reads `16/B374D848`.
+    package init?(_ text: String) {
+        let parts = text.split(separator: "/", omittingEmptySubsequences: false)
+        guard parts.count == 2, let high = UInt32(parts[0], radix: 16), let low = UInt32(parts[1], radix: 16) else {
+            return nil
+        }
+        bytes = UInt64(high) << 32 | UInt64(low)
+    }
+
+    package static func < (left: LogPosition, right: LogPosition) -> Bool { left.bytes < right.bytes }
+
+    /// How many bytes come after this one up to the other; 0 if it is not behind.
+    package func gap(to other: LogPosition) -> UInt64 { other.bytes > bytes ? other.bytes - bytes : 0 }
+
+    package var description: String {
+        let (high, low) = (bytes >> 32, bytes & 0xFFFF_FFFF)
+        return String(high, radix: 16, uppercase: true) + "/" + String(low, radix: 16, uppercase: true)
+    }
+}
+
+/// The known ends of the log of a standby's source, with their times.
+///
+/// The lag of a standby cannot be seen at the standby. But once it has received the log up to a known end, it has every write made
+/// before the time of that end (safety contract, 3.2, data-loss gate).
+package struct SourceSamples: Hashable, Sendable {
+    package struct Sample: Hashable, Sendable {
+        package var end: LogPosition
+        package var at: Instant
+    }
+
+    /// Ends and moments both grow.
+    private var samples: [Sample] = []
+    /// The timeline that the samples are of, if known.
+    package private(set) var timeline: Int?
+
+    package init() {}
+
+    /// The source's log ended there at that moment. Positions of another timeline cannot be compared with those of before.
+    package mutating func note(end: LogPosition, at moment: Instant, timeline: Int?) {
+        if let timeline, timeline != self.timeline {
+            samples = []
+            self.timeline = timeline
+        }
+        if let last = samples.last, last.at >= moment || last.end > end { return }
+        samples.append(Sample(end: end, at: moment))
+        guard samples.count > Self.most else { return }
+        // With every other sample left out, the lag of a standby is never underestimated.
+        samples = samples.enumerated().filter { $0.offset.isMultiple(of: 2) }.map(\.element)
+    }
+
+    /// The last moment up to which a standby that has received so much has everything.
+    package func complete(with received: LogPosition) -> Instant? { samples.last { $0.end <= received }?.at }
+
+    package var newest: Sample? { samples.last }
+
+    private static let most = 256
+}
