@@ -19,7 +19,6 @@ package protocol AgentGateway: Sendable {
     func answer(_ request: OperatorRequest.ID, with body: [UInt8])
 }
 
-/// The events of a gateway.
 package enum GatewayEvent: Hashable, Sendable {
     /// An agent has said hello, or an operator has connected. The hello itself follows as `received`.
     case connected(ConnectionID, PeerIdentity)

@@ -1,3 +1,6 @@
+import FoundationEssentials
+import Glibc
+
 /// A failure of the outside world, with what the caller may do next.
 package struct PortError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Code: String, Hashable, Sendable {
@@ -26,4 +29,12 @@ package struct PortError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 
     package var description: String { message }
+}
+
+extension Error {
+    /// Why the system refused, such as `No such file or directory`; Foundation wraps that in words that say less.
+    package var systemReason: String {
+        guard let cause = ((self as? CocoaError)?.underlying ?? self) as? POSIXError else { return "\(self)" }
+        return String(cString: strerror(cause.code.rawValue))
+    }
 }

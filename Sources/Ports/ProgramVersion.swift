@@ -2,7 +2,6 @@ import CVersion
 
 /// Which Holdfast this program is.
 package enum ProgramVersion {
-    /// The number of the release.
     static let number = "0.1.0"
 
     /// The number, and in packages the commit, as `--version` prints them.

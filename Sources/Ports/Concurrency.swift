@@ -103,3 +103,49 @@ package final class OneShot<Value: Sendable>: Sendable {
         waiting?.resume(returning: value)
     }
 }
+
+/// Bounds how many things go on at a time; the others wait in their order.
+package final class Turns: Sendable {
+    private let state: Mutex<(free: Int, waiting: [CheckedContinuation<Void, Never>])>
+
+    package init(of count: Int) { state = Mutex((count, [])) }
+
+    /// Waits for a turn; give it back when the work is done.
+    package func take() async {
+        await withCheckedContinuation { turn in
+            let isFree = state.withLock { state in
+                guard state.free == 0 else {
+                    state.free -= 1
+                    return true
+                }
+                state.waiting.append(turn)
+                return false
+            }
+            if isFree { turn.resume() }
+        }
+    }
+
+    /// The task that has waited longest takes the turn.
+    package func giveBack() {
+        let next = state.withLock { state -> CheckedContinuation<Void, Never>? in
+            guard state.waiting.isEmpty else { return state.waiting.removeFirst() }
+            state.free += 1
+            return nil
+        }
+        next?.resume()
+    }
+}
+
+/// A line of work that one task does in order. It grows only by what the machine decides, one event at a time.
+package struct WorkQueue<Item: Sendable>: Sendable {
+    /// One reader only.
+    package let items: AsyncStream<Item>
+    private let input: AsyncStream<Item>.Continuation
+
+    package init() { (items, input) = AsyncStream.makeStream(of: Item.self) }
+
+    package func add(_ item: Item) { input.yield(item) }
+
+    /// Nothing more is added; the reader ends when it has done what is there.
+    package func finish() { input.finish() }
+}
