@@ -2,6 +2,23 @@ import Domain
 import Ports
 import Synchronization
 
+/// Makes the providers of DNS groups out of zones in memory, by the group's `with: {zone: …}`.
+package struct InMemoryDNS: DNSProviderFactory {
+    private let providers: [DNSName: InMemoryDNSProvider]
+
+    package init(_ providers: [InMemoryDNSProvider]) {
+        self.providers = Dictionary(providers.map { ($0.zone.name, $0) }, uniquingKeysWith: { first, _ in first })
+    }
+
+    package func provider(for group: DNSGroup) throws(PortError) -> any DNSProvider {
+        let zone = group.with["zone"]?.scalarText ?? ""
+        guard let provider = DNSName(zone).flatMap({ providers[$0] }) else {
+            throw PortError(.rejected, "dns.\(group.id): there is no zone \"\(zone)\" in memory")
+        }
+        return provider
+    }
+}
+
 /// A DNS provider in memory: it answers at once, by the rules of ``DNSZoneModel``, and fails only when a test tells it to.
 package final class InMemoryDNSProvider: DNSProvider {
     private struct State {
@@ -91,5 +108,29 @@ package final class InMemoryDNSProvider: DNSProvider {
             }
         }
         return try result.get()
+    }
+}
+
+/// The operations of a DNS provider; a test names the one that is to fail.
+package enum DNSOperation: String, Hashable, Sendable, CaseIterable {
+    case read
+    case replace
+}
+
+/// A way in which an operation of the in-memory provider fails.
+package enum DNSFault: Hashable, Sendable, CaseIterable {
+    /// The primary is not there. Nothing happens, and the caller knows.
+    case unavailable
+    /// The message is lost. Nothing happens, but the caller cannot know.
+    case outcomeUnknownBeforeEffect
+    /// The answer is lost. It happens, but the caller cannot know.
+    case outcomeUnknownAfterEffect
+
+    func error(of operation: DNSOperation) -> PortError {
+        switch self {
+        case .unavailable: PortError(.unavailable, "the primary did not take \(operation.rawValue): a test says so")
+        case .outcomeUnknownBeforeEffect, .outcomeUnknownAfterEffect:
+            PortError(.outcomeUnknown, "the primary did not answer \(operation.rawValue): a test says so")
+        }
     }
 }
