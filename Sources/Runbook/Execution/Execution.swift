@@ -35,10 +35,10 @@ package struct Execution: Hashable, Sendable {
         header.runbook = header.runbook.spread(over: hookAgents, in: header.scope)
         var execution = Execution(header)
         execution.hookAgents = hookAgents
-        var turn = ExecutionTurn(execution, at: now)
-        turn.record(.execution(.started(header)))
-        turn.take(.resumed)
-        return (turn.execution, turn.outcome)
+        var pass = ExecutionPass(execution, at: now)
+        pass.record(.execution(.started(header)))
+        pass.take(.resumed)
+        return (pass.execution, pass.outcome)
     }
 
     /// Takes over a committed record, while its state is rebuilt from the journal. Records that ``handle(_:at:)`` returned
@@ -52,10 +52,10 @@ package struct Execution: Hashable, Sendable {
     ///   - now: must not go back between calls; its wall time becomes the time of the records.
     /// - Returns: the records to commit, and the effects to carry out after that.
     package mutating func handle(_ event: Event, at now: Moment) -> Outcome {
-        var turn = ExecutionTurn(self, at: now)
-        turn.take(event)
-        self = turn.execution
-        return turn.outcome
+        var pass = ExecutionPass(self, at: now)
+        pass.take(event)
+        self = pass.execution
+        return pass.outcome
     }
 
     package var id: ExecutionID { state.header.id }
@@ -68,7 +68,6 @@ package struct Execution: Hashable, Sendable {
 }
 
 extension Execution {
-    /// The events of an execution.
     package enum Event: Hashable, Sendable {
         /// This process goes on with an execution of which it knows only the records: it was just started, the leader
         /// crashed, or another controller took over. Every step under way is inspected first (rule S4).

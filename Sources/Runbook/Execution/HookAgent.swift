@@ -111,7 +111,7 @@ extension Step {
 }
 
 // Agents that are gone: which are waited for, and which are not.
-extension ExecutionTurn {
+extension ExecutionPass {
     /// Until when the try waits for an agent that may be about to return; `nil` if one that can do it is connected.
     func awaitedUntil(_ next: UpcomingTry, of progress: StepProgress) -> Instant? {
         let (step, agents) = (progress.step, execution.hookAgents)

@@ -55,3 +55,116 @@ struct LintContext: Sendable {
     /// The checks by which regions are judged from outside.
     var vantageChecks: [CheckDefinition] { plan.checks.filter { $0.isCritical && $0.from.contains(.vantage) } }
 }
+
+/// The runbook of one scenario, with the order of its steps and where they stand.
+struct LintRunbook: Sendable {
+    let scenario: Scenario
+    let path: PlanPath
+    let graph: StepGraph
+    let steps: [(step: Step, path: PlanPath)]
+    private let byKind: [StepKind?: [(step: Step, path: PlanPath)]]
+    private let byName: [StepID: Step]
+
+    init(_ scenario: Scenario) {
+        let path = PlanPath.root["scenarios"][scenario.id]
+        self.scenario = scenario
+        self.path = path
+        graph = StepGraph(scenario.runbook)
+        steps = scenario.runbook.enumerated().map { ($1, path["runbook"][$0]) }
+        byKind = Dictionary(grouping: steps, by: \.step.action.uses.kind)
+        byName = Dictionary(scenario.runbook.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
+    }
+
+    func steps(_ kind: StepKind) -> [(step: Step, path: PlanPath)] { byKind[kind] ?? [] }
+
+    func steps(_ kind: AgentStep) -> [(step: Step, path: PlanPath)] { steps(.agent(kind)) }
+
+    func steps(_ kind: ControllerStep) -> [(step: Step, path: PlanPath)] { steps(.controller(kind)) }
+
+    func step(_ id: StepID) -> Step? { byName[id] }
+
+    /// The actions of its steps and what undoes them.
+    var uses: [LintUse] {
+        steps.flatMap { step, path in
+            let action = LintUse(
+                step.action.uses,
+                step.action.with,
+                at: path,
+                templates: .step(self, after: step.needs)
+            )
+            // What undoes a step knows what the step gave.
+            let compensation = step.compensation.map {
+                LintUse($0.uses, $0.with, at: path["compensate"], templates: .step(self, after: [step.id]))
+            }
+            return [action] + [compensation].compactMap { $0 }
+        }
+    }
+}
+
+/// One `uses:` with its `with:`, wherever it stands in the plan.
+struct LintUse: Sendable {
+    /// Which templates its parameters may contain.
+    enum Templates: Sendable {
+        case none
+        case check
+        /// In a step, which comes after these and all that they need.
+        case step(LintRunbook, after: [StepID])
+    }
+
+    let noun: String
+    let name: String
+    let kind: (any Kind)?
+    /// `nil` if there is no such kind.
+    let entry: CatalogEntry?
+    let knownNames: [String]
+    let parameters: Parameters
+    let path: PlanPath
+    let templates: Templates
+
+    init<SomeKind: Kind>(
+        _ use: Use<SomeKind>,
+        _ parameters: Parameters,
+        at path: PlanPath,
+        templates: Templates
+    ) {
+        noun = SomeKind.noun
+        name = use.name
+        kind = use.kind
+        entry = use.kind?.entry
+        knownNames = SomeKind.knownNames
+        self.parameters = parameters
+        self.path = path
+        self.templates = templates
+    }
+
+    /// Its parameters in a fixed order.
+    var sortedParameters: [(name: String, value: Parameter, path: PlanPath)] {
+        parameters.sorted { $0.key < $1.key }.map { ($0.key, $0.value, path["with"][$0.key]) }
+    }
+
+    /// Every text in its parameters, at any depth, in a fixed order.
+    var texts: [(text: String, path: PlanPath)] {
+        sortedParameters.flatMap { Self.texts(in: $0.value, at: $0.path) }
+    }
+
+    private static func texts(in value: Parameter, at path: PlanPath) -> [(text: String, path: PlanPath)] {
+        switch value {
+        case .text(let text): [(text, path)]
+        case .list(let items): items.enumerated().flatMap { texts(in: $1, at: path[$0]) }
+        case .table(let table): table.sorted { $0.key < $1.key }.flatMap { texts(in: $0.value, at: path[$0.key]) }
+        case .number, .flag, .nothing: []
+        }
+    }
+}
+
+extension Parameters {
+    /// The text of a parameter that is one.
+    func text(_ name: String) -> String? {
+        if case .text(let text) = self[name] { text } else { nil }
+    }
+
+    /// The text of a parameter if it is one value looked up and nothing else, for example `{{target}}`.
+    func path(_ name: String) -> TemplatePath? {
+        text(name).flatMap { try? Template($0) }?.onlyPath
+    }
+}

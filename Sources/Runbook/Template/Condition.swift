@@ -61,3 +61,120 @@ package struct ConditionError: Error, Hashable, Sendable, CustomStringConvertibl
 
     package var description: String { "column \(column): \(message)" }
 }
+
+/// Reads the text of a ``Condition``, from left to right and without going back.
+struct ConditionParser {
+    private var tokens: ArraySlice<ConditionToken>
+    private let end: Int
+
+    init(_ text: String) throws(ConditionError) {
+        tokens = try ConditionToken.tokens(of: text)[...]
+        end = text.count + 1
+    }
+
+    mutating func groups() throws(ConditionError) -> [[Condition.Term]] {
+        var groups = [[try term()]]
+        while let token = tokens.popFirst() {
+            switch token.kind {
+            case .word("and"): groups[groups.count - 1].append(try term())
+            case .word("or"): groups.append([try term()])
+            case .word, .text, .equal, .unequal:
+                throw ConditionError(column: token.column, message: "expected `and`, `or`, or the end of the condition")
+            }
+        }
+        return groups
+    }
+
+    private mutating func term() throws(ConditionError) -> Condition.Term {
+        let (first, column) = try word()
+        if first == "not" {
+            let (path, column) = try word()
+            return Condition.Term(path: try Self.path(path, column), test: .holdsNot)
+        }
+        let path = try Self.path(first, column)
+        switch tokens.first?.kind {
+        case .equal:
+            tokens.removeFirst()
+            return Condition.Term(path: path, test: .equals(try text()))
+        case .unequal:
+            tokens.removeFirst()
+            return Condition.Term(path: path, test: .differs(try text()))
+        case .word, .text, nil: return Condition.Term(path: path, test: .holds)
+        }
+    }
+
+    private mutating func word() throws(ConditionError) -> (String, column: Int) {
+        guard let token = tokens.popFirst() else { throw ConditionError(column: end, message: "expected a path") }
+        guard case .word(let word) = token.kind, word != "and", word != "or" else {
+            throw ConditionError(column: token.column, message: "expected a path such as steps.ID.failed")
+        }
+        return (word, token.column)
+    }
+
+    private mutating func text() throws(ConditionError) -> String {
+        guard let token = tokens.popFirst() else { throw ConditionError(column: end, message: "expected \"text\"") }
+        guard case .text(let text) = token.kind else {
+            throw ConditionError(column: token.column, message: "expected \"text\" in double quotes")
+        }
+        return text
+    }
+
+    private static func path(_ text: String, _ column: Int) throws(ConditionError) -> TemplatePath {
+        do { return try TemplatePath(text) } catch { throw ConditionError(column: column, message: error.message) }
+    }
+}
+
+/// One word or sign of a condition.
+struct ConditionToken {
+    enum Kind: Hashable {
+        case word(String)
+        case text(String)
+        case equal
+        case unequal
+    }
+
+    let kind: Kind
+    /// Where it begins, counted from 1.
+    let column: Int
+
+    static func tokens(of text: String) throws(ConditionError) -> [ConditionToken] {
+        var tokens: [ConditionToken] = []
+        let characters = Array(text)
+        var index = 0
+        while index < characters.count {
+            guard characters[index] != " " else {
+                index += 1
+                continue
+            }
+            let (kind, length) = try next(in: characters[index...])
+            tokens.append(ConditionToken(kind: kind, column: index + 1))
+            index += length
+        }
+        return tokens
+    }
+
+    private static func next(in rest: ArraySlice<Character>) throws(ConditionError) -> (Kind, length: Int) {
+        let column = rest.startIndex + 1
+        if rest.starts(with: "==") { return (.equal, 2) }
+        if rest.starts(with: "!=") { return (.unequal, 2) }
+        if rest.first == "\"" {
+            let text = rest.dropFirst().prefix { $0 != "\"" }
+            guard text.endIndex < rest.endIndex else {
+                throw ConditionError(column: column, message: "the text is not closed; write \" after it")
+            }
+            return (.text(String(text)), text.count + 2)
+        }
+        let word = rest.prefix(while: isWordCharacter)
+        guard !word.isEmpty else {
+            throw ConditionError(
+                column: column,
+                message: "\(rest[rest.startIndex]) is invalid here; use paths, not, and, or, ==, != and \"text\""
+            )
+        }
+        return (.word(String(word)), word.count)
+    }
+
+    private static func isWordCharacter(_ character: Character) -> Bool {
+        character.asciiValue.map { $0.isLetter || $0.isDigit || "._-".utf8.contains($0) } ?? false
+    }
+}

@@ -141,7 +141,7 @@ struct CrashRun {
 
     private func order(_ step: StepID, _ attempt: Int, _ isCompensation: Bool) -> StepOrder? {
         guard let progress = execution.state.progress(of: step) else { return nil }
-        return try? ExecutionTurn(execution, at: now).stepOrder(
+        return try? ExecutionPass(execution, at: now).stepOrder(
             of: progress,
             attempt: attempt,
             isCompensation: isCompensation

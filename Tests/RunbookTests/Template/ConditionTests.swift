@@ -44,7 +44,7 @@ import Testing
         ("target ==", 10, "\"text\""),
         ("target == west", 11, "double quotes"),
         (#"target == "west"#, 11, "not closed"),
-        ("target west", 8, "expected and, or"),
+        ("target west", 8, "expected `and`, `or`"),
         ("target and", 11, "expected a path"),
         ("and target", 1, "expected a path"),
         ("(target)", 1, "is invalid here"),

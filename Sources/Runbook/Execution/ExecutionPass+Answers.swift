@@ -1,0 +1,256 @@
+import Domain
+
+extension ExecutionPass {
+    /// Takes the answer of an order to perform. One of another try than the one under way is stale and changes nothing.
+    mutating func takeResult(_ result: Execution.TryResult, of key: HookKey) {
+        guard var watch = watch(of: key), watch.mode != .asking else { return }
+        switch result {
+        case .succeeded(let outputs, let summary): succeed(watch, outputs: outputs, summary: summary)
+        case .failed(let reason): conclude(watch, with: .failed(reason: reason))
+        case .refused(let reason): conclude(watch, with: .refused(reason: reason))
+        case .outcomeUnknown(let reason):
+            watch.doubt = watch.doubt ?? .answerLost(reason: reason)
+            watch.lastSeen = reason
+            execution.watches[key.step] = watch
+            if watch.mode == .performing { look(at: key.step) }
+        }
+    }
+
+    /// Takes what an inspection showed.
+    mutating func takeInspection(_ inspection: Execution.Inspection, of key: HookKey) {
+        guard let watch = watch(of: key), case .looking = watch.mode else { return }
+        switch inspection {
+        case .done(let outputs, let summary): succeed(watch, outputs: outputs, summary: summary)
+        case .failed(let reason): conclude(watch, with: .failed(reason: reason))
+        case .notDone: conclude(watch, with: watch.resultOfNothingDone)
+        case .stillRunning:
+            // It runs after all: it gets its whole time again, and is told to stop when that is over.
+            let isOverdue = now.instant >= watch.deadline
+            lookAgain(watch, until: isOverdue && watch.isToldToStop ? watch.giveUpAt : nil, seen: "it is still running")
+            if isOverdue { checkTime(of: key.step) }
+        case .unknown(let reason):
+            if watch.order.isSafeToRepeat {
+                conclude(watch, with: resultOfSafeDoubt(watch, reason: reason))
+            } else {
+                lookAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
+            }
+        case .unreachable(let reason):
+            lookAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
+        }
+    }
+
+    private func watch(of key: HookKey) -> Watch? {
+        guard let watch = execution.watches[key.step], watch.order.key == key else { return nil }
+        return watch
+    }
+
+    /// Outputs that the step does not declare are dropped: the plan decides what is kept, not the command.
+    private mutating func succeed(_ watch: Watch, outputs: [String: String], summary: String) {
+        let asked = outputs.filter { watch.order.outputs.contains($0.key) }
+        conclude(watch, with: .succeeded(outputs: asked, summary: summary))
+    }
+
+    /// An agent that cannot tell now will hardly do so later, so a person is asked long before the step's time is over.
+    private mutating func lookAgain(_ watch: Watch, until giveUpAt: Instant?, seen: String) {
+        let step = watch.order.key.step
+        if let giveUpAt, now.instant >= giveUpAt {
+            return conclude(watch, with: .inDoubt(reason: "\(watch.reasonOfDoubt); inspection: \(seen)"))
+        }
+        execution.watches[step]?.giveUpAt = giveUpAt
+        execution.watches[step]?.lastSeen = seen
+        execution.watches[step]?.mode = .pausing(until: now.instant.advanced(by: Watch.timeBetweenLooks))
+    }
+
+    /// The last try of a step whose effect is not known is in doubt like any other: only a further try would settle it.
+    private func resultOfSafeDoubt(_ watch: Watch, reason: String) -> StepResult {
+        let reason = "\(watch.reasonOfDoubt); inspection: \(reason)"
+        if watch.wasCutShort { return .interrupted(reason: reason) }
+        return isLastTry(watch) ? .inDoubt(reason: reason) : .failed(reason: reason)
+    }
+
+    private func isLastTry(_ watch: Watch) -> Bool {
+        guard let progress = state.progress(of: watch.order.key.step) else { return true }
+        return state.isLastTry(of: progress, isCompensation: watch.order.isCompensation)
+    }
+
+    mutating func conclude(_ watch: Watch, with result: StepResult) {
+        let key = watch.order.key
+        guard let index = state.index(of: key.step) else { return }
+        end(index, key.attempt, watch.order.isCompensation, with: result)
+    }
+
+    /// Records the end of a try, and tells people where it matters to them.
+    mutating func end(_ index: Int, _ attempt: Int, _ isCompensation: Bool, with result: StepResult) {
+        let step = state.steps[index].step.id
+        execution.watches[step] = nil
+        record(
+            .execution(
+                .stepEnded(
+                    execution: header.id,
+                    step: step,
+                    attempt: attempt,
+                    isCompensation: isCompensation,
+                    result: result
+                )
+            )
+        )
+        alert(index, isCompensation: isCompensation)
+    }
+}
+
+extension Watch {
+    fileprivate var resultOfNothingDone: StepResult {
+        let reason = "\(reasonOfDoubt); inspection: it was not done"
+        return wasCutShort ? .interrupted(reason: reason) : .failed(reason: reason)
+    }
+
+    /// Whether a program that took part was gone, which is no failure of the step. An agent may also be gone because of the step itself,
+    /// which therefore does not begin again for ever.
+    fileprivate var wasCutShort: Bool {
+        switch doubt {
+        case .interrupted: true
+        case .answerLost: order.agent != nil && order.key.attempt < Self.mostAttemptsCutShort
+        case .tookTooLong, .stopped, nil: false
+        }
+    }
+
+    fileprivate var reasonOfDoubt: String {
+        switch doubt {
+        case .interrupted, nil: "the controller that ordered it is gone"
+        case .answerLost(let reason): "its answer was lost (\(reason))"
+        case .tookTooLong: "it took longer than \(order.timeout.text)"
+        case .stopped: "it was told to stop and did not answer"
+        }
+    }
+}
+
+extension ExecutionPass {
+    /// Inspects a try under way.
+    mutating func look(at step: StepID) {
+        guard let watch = execution.watches[step] else { return }
+        execution.watches[step]?.mode = .looking(answerBy: now.instant.advanced(by: Watch.longestLook))
+        order(.inspect(watch.order))
+    }
+
+    /// Does what is due for a try under way.
+    mutating func checkTime(of step: StepID) {
+        guard let watch = execution.watches[step] else { return }
+        if watch.giveUpAt == nil, now.instant >= watch.deadline { return takeTooLong(watch) }
+        switch watch.mode {
+        case .performing, .asking: break
+        case .looking(let answerBy):
+            let silence = Execution.Inspection.unknown(reason: "no answer within \(Watch.longestLook.text)")
+            if now.instant >= answerBy { takeInspection(silence, of: watch.order.key) }
+        case .pausing(let until):
+            if now.instant >= until { look(at: step) }
+        }
+    }
+
+    private mutating func takeTooLong(_ watch: Watch) {
+        let step = watch.order.key.step
+        if watch.mode == .asking {
+            return conclude(watch, with: .failed(reason: "nobody answered within \(watch.order.timeout.text)"))
+        }
+        let doubt = state.isAborting ? watch.doubt ?? .stopped : .tookTooLong
+        execution.watches[step]?.doubt = doubt
+        execution.watches[step]?.giveUpAt = now.instant.advanced(by: Watch.longestDoubt)
+        execution.watches[step]?.isToldToStop = true
+        order(.stop(watch.order.key))
+        switch watch.mode {
+        case .performing, .pausing: look(at: step)
+        case .looking, .asking: break
+        }
+    }
+
+    /// Tells a try under way to stop, and waits a short time for its answer instead of its own.
+    mutating func stop(_ watch: Watch) {
+        let deadline = now.instant.advanced(by: Watch.longestStop)
+        execution.watches[watch.order.key.step]?.deadline = min(watch.deadline, deadline)
+        execution.watches[watch.order.key.step]?.isToldToStop = true
+        order(.stop(watch.order.key))
+    }
+}
+
+extension ExecutionState {
+    package var isAborting: Bool {
+        guard case .aborting = phase else { return false }
+        return true
+    }
+}
+
+extension ExecutionPass {
+    mutating func compensateNext(because cause: StepID) {
+        if let next = state.upcoming.first {
+            if isDue(next) { begin(next) }
+        } else if !state.steps.contains(where: { $0.isRunning || $0.isInDoubt }) {
+            endCompensated(because: cause)
+        }
+    }
+
+    /// What could not be undone stays: the outcome then says so.
+    private mutating func endCompensated(because cause: StepID) {
+        let why = "\(cause) failed"
+        let left = state.steps.compactMap(\.reasonNotUndone)
+        if left.isEmpty {
+            end(.compensated, reason: "\(why); what was done is undone")
+        } else {
+            end(.failed, reason: "\(why); not undone: " + left.joined(separator: "; "))
+        }
+    }
+}
+
+extension StepProgress {
+    var isInDoubt: Bool {
+        if case .inDoubt = forward.stage { return true }
+        if case .inDoubt = compensation.stage { return true }
+        return false
+    }
+
+    fileprivate var reasonNotUndone: String? {
+        switch compensation.stage {
+        case .failed(let reason): "\(step.id) (\(reason))"
+        case .skipped(let person, let reason): "\(step.id) (skipped\(person.byline): \(reason))"
+        case .waiting, .running, .betweenTries, .succeeded, .inDoubt, .passedOver: nil
+        }
+    }
+}
+
+extension ExecutionPass {
+    /// Tells people of a step that failed or fell into doubt.
+    mutating func alert(_ index: Int, isCompensation: Bool) {
+        guard let alert = alert(for: state.steps[index], isCompensation: isCompensation) else { return }
+        order(.alert(alert))
+    }
+
+    func alert(for progress: StepProgress, isCompensation: Bool) -> Execution.Alert? {
+        let (step, what) = (progress.step.id, isCompensation ? "undoing \(progress.step.id)" : "\(progress.step.id)")
+        switch progress.track(isCompensation: isCompensation).stage {
+        case .failed(let reason):
+            let halts = !isCompensation && progress.step.onFailure == .stop && state.phase == .forward
+            let waits = halts && !state.endsWhenHalted
+            let consequence =
+                waits ? "retry, skip or abort" : halts ? "the drill ends" : consequence(of: progress)
+            let text = "\(what) failed: \(reason); \(consequence)"
+            return .init(step: step, needsPerson: waits, text: text, mayTryAgain: waits)
+        case .inDoubt(let reason):
+            let waits = !state.isAborting && !state.endsWhenHalted
+            let consequence = waits ? "look at it, then \(choices(isCompensation))" : "look at it"
+            let text = "\(what) is in doubt: \(reason); \(consequence)"
+            let mayTryAgain = waits && state.mayTryAgain(isCompensation: isCompensation)
+            return .init(step: step, needsPerson: waits, text: text, mayTryAgain: mayTryAgain)
+        case .waiting, .running, .betweenTries, .succeeded, .passedOver, .skipped: return nil
+        }
+    }
+
+    private func choices(_ isCompensation: Bool) -> String {
+        state.mayTryAgain(isCompensation: isCompensation) ? "retry, skip or abort" : "skip or abort"
+    }
+
+    private func consequence(of progress: StepProgress) -> String {
+        switch state.phase {
+        case .forward: "the execution goes on without it"
+        case .compensating(let step): step == progress.step.id ? "what was done is undone" : "the rest is still undone"
+        case .aborting, .ended: "the execution is being aborted"
+        }
+    }
+}

@@ -1,0 +1,170 @@
+import Domain
+
+extension ExecutionPass {
+    /// Stops what runs and lets nothing more start.
+    mutating func abort(by person: OperatorName?, reason: String) {
+        guard !state.isAborting else { return refuse("\(state.phase.text); it ends when nothing runs any more") }
+        record(.execution(.aborted(execution: header.id, by: person, reason: reason)))
+        for step in execution.watches.keys.sorted() {
+            if let watch = execution.watches[step], watch.mode != .asking { stop(watch) }
+        }
+    }
+
+    mutating func endAbortWhenQuiet(reason: String) {
+        guard !state.steps.contains(where: \.isRunning) else { return }
+        let doubts = state.steps.filter(\.isInDoubt).map(\.step.id)
+        end(.aborted, reason: doubts.isEmpty ? reason : "\(reason); in doubt: \(doubts.text)")
+    }
+
+    /// Ends at once when the epoch has moved on. The new epoch's execution inspects the world itself, and orders of
+    /// this one that are still on their way are refused by their epoch (rule S3).
+    mutating func giveWay(to epoch: Epoch) {
+        guard epoch > header.epoch else { return }
+        endAtOnce("epoch \(epoch) took over from epoch \(header.epoch)")
+    }
+
+    /// Tells running tries to stop and does not wait for their answers: their results stay in doubt.
+    mutating func endAtOnce(_ reason: String) {
+        if !state.isAborting { record(.execution(.aborted(execution: header.id, by: nil, reason: reason))) }
+        for step in execution.watches.keys.sorted() {
+            guard let watch = execution.watches[step], watch.mode != .asking else { continue }
+            order(.stop(watch.order.key))
+            conclude(watch, with: .inDoubt(reason: "\(reason) while it ran"))
+        }
+    }
+
+    /// Retries a step, or a compensation while the runbook is being undone, with all its tries.
+    mutating func retry(_ step: StepID, by person: OperatorName, reason: String) {
+        forEachPart(of: step) { $0.retryPart($1, by: person, reason: reason) }
+    }
+
+    private mutating func retryPart(_ step: StepID, by person: OperatorName, reason: String) {
+        guard let (progress, track) = meant(step, verb: "tried again") else { return }
+        switch track.stage {
+        case .failed, .inDoubt, .betweenTries:
+            if case .compensating = state.phase, !state.isCompensationMeant(of: progress) {
+                return refuse("\(state.phase.text), so that \(step) is not tried again; skip it, or abort")
+            }
+            record(.execution(.stepRetried(execution: header.id, step: step, by: person, reason: reason)))
+        case .waiting, .running, .succeeded, .passedOver, .skipped:
+            refuse("step \(step) is \(track.stage.name); only one that failed or is in doubt can be tried again")
+        }
+    }
+
+    /// Counts a step, or while the runbook is undone a compensation, as done. A step has had its turn before: otherwise what needs
+    /// it would overtake what it waits for, an approval even.
+    mutating func skip(_ step: StepID, by person: OperatorName, reason: String) {
+        forEachPart(of: step) { $0.skipPart($1, by: person, reason: reason) }
+    }
+
+    private mutating func skipPart(_ step: StepID, by person: OperatorName, reason: String) {
+        guard let (progress, track) = meant(step, verb: "skipped") else { return }
+        switch track.stage {
+        case .waiting, .betweenTries, .failed, .inDoubt:
+            if case .compensating = state.phase, !state.isCompensationMeant(of: progress), !progress.isInDoubt {
+                return refuse("\(state.phase.text), and step \(step) has nothing to undo")
+            }
+            if state.phase == .forward, track.stage == .waiting {
+                return refuse("step \(step) has not begun; one that failed or is in doubt can be skipped")
+            }
+            record(.execution(.stepSkipped(execution: header.id, step: step, by: person, reason: reason)))
+        case .running:
+            let question = progress.openQuestion.map { "approve or reject \($0.id)" }
+            refuse("step \(step) is running; \(question ?? "wait for it, or abort the execution")")
+        case .succeeded, .passedOver, .skipped:
+            refuse("step \(step) is \(track.stage.name); there is nothing to skip")
+        }
+    }
+
+    /// The plan's name of a step that each agent carries out means every part that is not as it should be.
+    private mutating func forEachPart(of step: StepID, _ steer: (inout ExecutionPass, StepID) -> Void) {
+        let (parts, seen) = (state.parts(of: step), outcome.records.count)
+        let flawed = parts.filter { progress in
+            switch progress.track(isCompensation: state.isCompensationMeant(of: progress)).stage {
+            case .betweenTries, .failed, .inDoubt: true
+            case .waiting, .running, .succeeded, .passedOver, .skipped: false
+            }
+        }
+        let named = (flawed.isEmpty ? parts : flawed).map(\.step.id)
+        for part in named.isEmpty ? [step] : named { steer(&self, part) }
+        if outcome.records.count > seen { outcome.refusal = nil }
+    }
+
+    private mutating func meant(_ step: StepID, verb: String) -> (StepProgress, Track)? {
+        guard let progress = state.progress(of: step) else {
+            refuse("execution \(header.id) has no step \(step); its steps are \(state.steps.map(\.step.id).text)")
+            return nil
+        }
+        guard !state.isAborting else {
+            refuse("\(state.phase.text), so that \(step) cannot be \(verb)")
+            return nil
+        }
+        return (progress, progress.track(isCompensation: state.isCompensationMeant(of: progress)))
+    }
+
+    private mutating func refuse(_ reason: String) { outcome.refusal = reason }
+}
+
+extension ExecutionPass {
+    /// Asks people, for a step that `uses: approval`. The question's name is made of the try's, so that asking again after a
+    /// crash asks the same one.
+    mutating func ask(_ order: StepOrder, deadline: Instant) {
+        let key = order.key
+        let question = Question(
+            id: QuestionID("\(key.execution)-\(key.step)-\(key.attempt)"),
+            application: header.application,
+            subject: .step(key.execution, key.step),
+            text: order.action.with["question"]?.scalarText ?? "May \(header.scenario) go on at \(key.step)?",
+            incident: header.incident
+        )
+        execution.watches[key.step] = Watch(order: order, mode: .asking, deadline: deadline)
+        record(.question(.asked(question)))
+        self.order(.ask(question))
+    }
+
+    mutating func takeAnswer(to id: QuestionID, isApproved: Bool, by person: OperatorName, reason: String) {
+        guard let index = state.index(ofQuestion: id), state.steps[index].isRunning else {
+            outcome.refusal = "question \(id) is not open; see holdfast executions show \(header.id)"
+            return
+        }
+        record(.question(.answered(question: id, isApproved: isApproved, by: person, reason: reason)))
+    }
+
+    /// Ends the approval steps that have their answer, and those whose answer no longer matters.
+    mutating func concludeApprovals() {
+        for step in execution.watches.keys.sorted() {
+            guard let watch = execution.watches[step], watch.mode == .asking else { continue }
+            switch state.progress(of: step)?.approval {
+            case .answered(let isApproved, let person, let reason)?:
+                let said = "\(isApproved ? "approved" : "rejected") by \(person): \(reason)"
+                conclude(watch, with: isApproved ? .succeeded(outputs: [:], summary: said) : .refused(reason: said))
+            case .asked?, nil:
+                guard !state.mayTryAgain(isCompensation: watch.order.isCompensation) else { continue }
+                conclude(watch, with: .interrupted(reason: "the question no longer matters: \(state.phase.text)"))
+            }
+        }
+    }
+
+    /// Takes back the questions whose step no longer waits for them.
+    mutating func withdrawMootQuestions() {
+        for progress in state.steps {
+            guard let question = progress.openQuestion, !progress.isRunning else { continue }
+            record(
+                .question(.withdrawn(question: question.id, reason: "step \(progress.step.id) no longer waits for it"))
+            )
+            order(.withdraw(question.id))
+        }
+    }
+}
+
+extension ExecutionState.Phase {
+    /// One clause for people.
+    var text: String {
+        switch self {
+        case .forward: "the execution goes on"
+        case .compensating(let step): "the execution is being undone because \(step) failed"
+        case .aborting(let person, let reason): "the execution is being aborted\(person.byline): \(reason)"
+        case .ended(let outcome, let reason): "the execution has ended (\(outcome.rawValue)): \(reason)"
+        }
+    }
+}

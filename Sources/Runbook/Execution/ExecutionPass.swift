@@ -1,0 +1,382 @@
+import Domain
+
+/// One event on its way through an execution: the state as it becomes, and what follows.
+///
+/// It is built to run to a standstill: every part looks at the durable state and does what is missing there, so that it
+/// does not matter whether a step of the way was taken just now or before a crash.
+struct ExecutionPass {
+    var execution: Execution
+    let now: Moment
+    var outcome = Execution.Outcome()
+
+    init(_ execution: Execution, at now: Moment) {
+        self.execution = execution
+        self.now = now
+    }
+
+    var state: ExecutionState { execution.state }
+    var header: ExecutionHeader { execution.state.header }
+
+    mutating func take(_ event: Execution.Event) {
+        guard execution.ending == nil else { return refuseIfAsked(event) }
+        if !execution.isLive { resume() }
+        switch event {
+        case .resumed: break
+        case .woke: wake()
+        case .ended(let key, let result): takeResult(result, of: key)
+        case .inspected(let key, let inspection): takeInspection(inspection, of: key)
+        case .answered(let question, let isApproved, let person, let reason):
+            takeAnswer(to: question, isApproved: isApproved, by: person, reason: reason)
+        case .abortRequested(let person, let reason): abort(by: person, reason: reason)
+        case .retryRequested(let step, let person, let reason): retry(step, by: person, reason: reason)
+        case .skipRequested(let step, let person, let reason): skip(step, by: person, reason: reason)
+        case .superseded(let epoch): giveWay(to: epoch)
+        case .gatesSeen(let denial): endPreparation(denial)
+        case .preempted(let reason): endAtOnce(reason)
+        }
+        goOn()
+        askForWaking()
+    }
+
+    /// Adds a record and takes it over.
+    mutating func record(_ event: JournalEvent) {
+        outcome.records.append(event)
+        execution.apply(event, at: now.wall)
+    }
+
+    mutating func order(_ effect: Execution.Effect) { outcome.effects.append(effect) }
+
+    private mutating func refuseIfAsked(_ event: Execution.Event) {
+        switch event {
+        case .abortRequested, .retryRequested, .skipRequested, .answered:
+            outcome.refusal = "execution \(header.id) has ended; see holdfast executions show \(header.id)"
+        case .resumed, .woke, .ended, .inspected, .superseded, .gatesSeen, .preempted: break
+        }
+    }
+
+    private mutating func wake() {
+        execution.wakesAt = nil
+        for step in execution.watches.keys.sorted() { checkTime(of: step) }
+    }
+
+    /// Asks to be woken when the earliest wait is over, unless that was asked for already.
+    private mutating func askForWaking() {
+        guard execution.ending == nil else { return }
+        let instants =
+            execution.watches.values.map(\.nextInstant) + state.upcoming.compactMap(beginsAt)
+            + [execution.writesAwaitedUntil.map { min($0, now.instant + Self.betweenLooks) }].compactMap { $0 }
+        guard let next = instants.min(), next != execution.wakesAt else { return }
+        execution.wakesAt = next
+        // First, so that a shell which answers an order at once does not take this for newer than what that answer asks for.
+        outcome.effects.insert(.wakeAt(next), at: 0)
+    }
+}
+
+extension ExecutionPass {
+    /// Begins a try of a step, or of its compensation: its condition, its parameters, the record, and then the order.
+    mutating func begin(_ next: UpcomingTry) {
+        guard let index = state.index(of: next.step) else { return }
+        let (progress, isCompensation) = (state.steps[index], next.isCompensation)
+        execution.nextTries[progress.step.id] = nil
+        let attempt = progress.attempt + 1
+        do {
+            if !isCompensation, let unmet = try unmetCondition(of: progress) {
+                return record(.execution(.stepPassedOver(execution: header.id, step: progress.step.id, reason: unmet)))
+            }
+            var order = try stepOrder(of: progress, attempt: attempt, isCompensation: isCompensation)
+            let agent = execution.hookAgents.agent(for: order.action, only: progress.step.agent)
+            if agent == nil, !isCompensation, let own = order.onlyAgent, isDoneByOthers(progress, order.action) {
+                let absence = "\(own) is not connected"
+                return record(
+                    .execution(.stepSkipped(execution: header.id, step: progress.step.id, by: nil, reason: absence))
+                )
+            }
+            (order.agent, order.ledger) = (agent?.id, agent?.ledger)
+            record(
+                .execution(
+                    .stepStarted(
+                        execution: header.id,
+                        step: progress.step.id,
+                        attempt: attempt,
+                        isCompensation: isCompensation,
+                        agent: order.agent,
+                        ledger: order.ledger
+                    )
+                )
+            )
+            let deadline = now.instant.advanced(by: order.timeout)
+            if order.isApproval { return ask(order, deadline: deadline) }
+            execution.watches[progress.step.id] = Watch(order: order, mode: .performing, deadline: deadline)
+            self.order(.perform(order))
+        } catch {
+            // It never began, so that there is an end without a start and nothing to inspect after a crash.
+            end(index, attempt, isCompensation, with: .refused(reason: error.reason))
+        }
+    }
+
+    /// The reason for passing a step over; `nil` if it is to run. Asked once: a step that has begun goes on.
+    private func unmetCondition(of progress: StepProgress) throws(Unfit) -> String? {
+        guard let text = progress.step.condition, progress.attempt == 0 else { return nil }
+        do {
+            return try Condition(text).holds(in: scope) ? nil : "its condition does not hold: \(text)"
+        } catch {
+            throw Unfit(reason: "its condition cannot be read: \(error)")
+        }
+    }
+
+    /// The order that this try is, filled in. The same state always gives the same order, so that a new leader inspects
+    /// exactly what the last one ordered.
+    func stepOrder(of progress: StepProgress, attempt: Int, isCompensation: Bool) throws(Unfit) -> StepOrder {
+        let action = isCompensation ? progress.step.compensation : progress.step.action
+        guard let action else { throw Unfit(reason: "it has nothing that undoes it") }
+        do {
+            return StepOrder(
+                key: HookKey(execution: header.id, step: progress.step.id, attempt: attempt),
+                isCompensation: isCompensation,
+                action: try action.rendered(in: scope),
+                step: progress.step,
+                header: header,
+                agent: progress.agent,
+                ledger: progress.ledger
+            )
+        } catch {
+            throw Unfit(reason: "its parameters cannot be filled in: \(error)")
+        }
+    }
+
+    var scope: TemplateScope {
+        var scope = header.scope
+        for progress in state.steps { scope.outputs[progress.step.id] = progress.outputs }
+        scope.endings = Dictionary(grouping: state.steps, by: \.step.nameInPlan).compactMapValues { parts in
+            let endings = parts.map(\.forward.stage.ending)
+            return endings.contains(nil) ? nil : [.failed, .succeeded, .skipped].first(where: endings.contains)
+        }
+        return scope
+    }
+}
+
+extension ExecutionHeader {
+    /// What is known before any step has ended.
+    var scope: TemplateScope {
+        TemplateScope(
+            application: application,
+            epoch: epoch,
+            execution: id,
+            source: region(source, as: .active),
+            target: region(target, as: .standby)
+        )
+    }
+
+    private func region(_ id: RegionID, as role: PlannedRegion.Role) -> PlannedRegion {
+        PlannedRegion(id: id, role: role, endpoints: endpoints[id] ?? [:])
+    }
+}
+
+/// Why a step cannot be ordered.
+struct Unfit: Error {
+    let reason: String
+}
+
+extension StepOrder {
+    var isApproval: Bool { action.uses.kind == .approval }
+}
+
+extension Stage {
+    fileprivate var ending: TemplatePath.Ending? {
+        switch self {
+        case .succeeded: .succeeded
+        case .failed: .failed
+        case .passedOver, .skipped: .skipped
+        case .waiting, .running, .betweenTries, .inDoubt: nil
+        }
+    }
+}
+
+extension ExecutionPass {
+    /// Does what can be done, until nothing more can: each round adds a record, and there are only so many to add.
+    mutating func goOn() {
+        var seen: Int
+        repeat {
+            seen = outcome.records.count
+            concludeApprovals()
+            withdrawMootQuestions()
+            switch state.phase {
+            case .forward: goForward()
+            case .compensating(let step): compensateNext(because: step)
+            case .aborting(_, let reason): endAbortWhenQuiet(reason: reason)
+            case .ended: break
+            }
+        } while outcome.records.count > seen
+        planNextTries()
+    }
+
+    private mutating func goForward() {
+        let upcoming = state.upcoming
+        if let next = upcoming.first(where: isDue) {
+            begin(next)
+        } else if state.hasDoneEveryStep {
+            if !state.isPrepared { endWhenWritten() }
+        } else if upcoming.isEmpty, !state.steps.contains(where: \.isRunning) {
+            let waitsForPerson = state.isHalted || state.steps.contains(where: \.isInDoubt)
+            if !waitsForPerson { endStuck() } else if state.endsWhenHalted { endFailedDrill() }
+        }
+    }
+
+    func isDue(_ next: UpcomingTry) -> Bool { beginsAt(next).map { $0 <= now.instant } ?? false }
+
+    /// When the try begins: after the wait between tries, and not before an agent that may be on its way back is there;
+    /// `nil` while that is not planned yet.
+    func beginsAt(_ next: UpcomingTry) -> Instant? {
+        guard let progress = state.progress(of: next.step),
+            let earliest = progress.trackBetweenTries == nil ? now.instant : execution.nextTries[next.step]
+        else { return nil }
+        return max(earliest, awaitedUntil(next, of: progress) ?? earliest)
+    }
+
+    /// A move has succeeded when customers can write in the target. Agents see that a few seconds after it is so.
+    private mutating func endWhenWritten() {
+        guard header.isMove, let refusal = execution.refusedWrites else { return endForward() }
+        let end = execution.writesAwaitedUntil ?? now.instant + Self.patienceWithWrites
+        execution.writesAwaitedUntil = end
+        guard now.instant >= end else { return }
+        self.end(.failed, reason: "every step is done, but no write works in \(header.target): \(refusal)")
+    }
+
+    private static var patienceWithWrites: Duration { .seconds(20) }
+    private static var betweenLooks: Duration { .seconds(1) }
+
+    private mutating func endForward() {
+        let flaws = state.steps.compactMap(\.flaw)
+        guard !flaws.isEmpty else { return end(.succeeded, reason: "every step is done") }
+        end(.succeededWithFailures, reason: flaws.joined(separator: "; "))
+    }
+
+    /// It stays open until the move is proposed or denied, so that no crash in between can lose the order.
+    private mutating func endPreparation(_ denial: String?) {
+        guard state.isPrepared else { return }
+        if let denial { end(.aborted, reason: denial) } else { endForward() }
+    }
+
+    /// A recovery waits for a person to repair what failed. A drill ends: its result is known.
+    private mutating func endFailedDrill() {
+        end(.failed, reason: state.steps.compactMap(\.flaw).joined(separator: "; "))
+    }
+
+    /// A runbook that lint would have refused: a step needs itself, or a step that is not there.
+    private mutating func endStuck() {
+        let stuck = state.steps.filter { !$0.isDone }.map { "\($0.step.id) needs \($0.step.needs.text)" }
+        end(.failed, reason: "these steps can never start: " + stuck.joined(separator: "; "))
+    }
+
+    mutating func end(_ outcome: ExecutionOutcome, reason: String) {
+        execution.watches = [:]
+        execution.nextTries = [:]
+        record(.execution(.ended(execution: header.id, outcome: outcome, reason: reason)))
+    }
+
+    /// Gives every step between tries the instant of its next one, and forgets those that are no longer between tries.
+    private mutating func planNextTries() {
+        for progress in state.steps {
+            let id = progress.step.id
+            if let track = progress.trackBetweenTries, execution.ending == nil {
+                let wait = progress.step.retry.wait(afterFailures: track.failures)
+                execution.nextTries[id] = execution.nextTries[id] ?? now.instant.advanced(by: wait)
+            } else {
+                execution.nextTries[id] = nil
+            }
+        }
+    }
+}
+
+extension StepProgress {
+    var trackBetweenTries: Track? {
+        if case .betweenTries = compensation.stage { return compensation }
+        if case .betweenTries = forward.stage { return forward }
+        return nil
+    }
+
+    /// Why an execution with this step did not simply succeed.
+    fileprivate var flaw: String? {
+        switch forward.stage {
+        case .failed(let reason): "\(step.id) failed: \(reason)"
+        case .inDoubt(let reason): "\(step.id) is in doubt: \(reason)"
+        case .skipped(let person, let reason): "\(step.id) was skipped\(person.byline): \(reason)"
+        case .waiting, .running, .betweenTries, .succeeded, .passedOver: nil
+        }
+    }
+}
+
+extension [StepID] {
+    var text: String { map(\.rawValue).joined(separator: ", ") }
+}
+
+extension ExecutionPass {
+    /// Rebuilds the part that is not stored: inspects every try that has a start and no end, asks open questions again, and tells people
+    /// again what waits for them. What the effects before the crash did is not known, and none of these does harm twice.
+    mutating func resume() {
+        execution.isLive = true
+        for index in state.steps.indices {
+            resume(index, isCompensation: false)
+            resume(index, isCompensation: true)
+        }
+    }
+
+    private mutating func resume(_ index: Int, isCompensation: Bool) {
+        let progress = state.steps[index]
+        switch progress.track(isCompensation: isCompensation).stage {
+        case .running: resumeTry(index, isCompensation: isCompensation)
+        case .failed, .inDoubt:
+            if alert(for: progress, isCompensation: isCompensation)?.needsPerson == true {
+                alert(index, isCompensation: isCompensation)
+            }
+        case .waiting, .betweenTries, .succeeded, .passedOver, .skipped: break
+        }
+    }
+
+    private mutating func resumeTry(_ index: Int, isCompensation: Bool) {
+        let progress = state.steps[index]
+        do {
+            let order = try stepOrder(of: progress, attempt: progress.attempt, isCompensation: isCompensation)
+            let deadline = deadline(of: progress.track(isCompensation: isCompensation), order)
+            if order.isApproval { return resumeQuestion(order, progress, deadline: deadline) }
+            if isPlanted(.interruptedStepsAreNotInspected) {
+                return end(index, progress.attempt, isCompensation, with: .interrupted(reason: "it was under way"))
+            }
+            execution.watches[progress.step.id] = Watch(
+                order: order,
+                mode: .performing,
+                deadline: deadline,
+                doubt: .interrupted
+            )
+            look(at: progress.step.id)
+            checkTime(of: progress.step.id)
+        } catch {
+            end(
+                index,
+                progress.attempt,
+                isCompensation,
+                with: .inDoubt(reason: "it cannot be inspected: \(error.reason)")
+            )
+        }
+    }
+
+    private mutating func resumeQuestion(_ order: StepOrder, _ progress: StepProgress, deadline: Instant) {
+        switch progress.approval {
+        case .asked(let question)?:
+            execution.watches[progress.step.id] = Watch(order: order, mode: .asking, deadline: deadline)
+            self.order(.ask(question))
+            checkTime(of: progress.step.id)
+        case .answered?:
+            execution.watches[progress.step.id] = Watch(order: order, mode: .asking, deadline: deadline)
+        case nil: ask(order, deadline: deadline)
+        }
+    }
+
+    /// What is left of the try's time by the wall clock, which may have jumped: between nothing and all of it. An aborted
+    /// execution was told to hurry.
+    private func deadline(of track: Track, _ order: StepOrder) -> Instant {
+        let longest = state.isAborting && !order.isApproval ? min(order.timeout, Watch.longestStop) : order.timeout
+        let passed = track.since.map { max(.zero, now.wall - $0) } ?? .zero
+        return now.instant.advanced(by: max(.zero, longest - passed))
+    }
+}

@@ -1,0 +1,217 @@
+import Domain
+
+extension FindingCode {
+    package static let failoverBound: FindingCode = "failover-bound"
+    package static let rtoUnreachable: FindingCode = "rto-unreachable"
+    package static let rtoAtRisk: FindingCode = "rto-at-risk"
+    package static let rpoHoldsFailovers: FindingCode = "rpo-holds-failovers"
+    package static let noObjective: FindingCode = "no-objective"
+    package static let lossNotMeasured: FindingCode = "loss-not-measured"
+    package static let cannotMeasure: FindingCode = "cannot-measure"
+    package static let ownBackupsOnly: FindingCode = "own-backups-only"
+    package static let unknownBackup: FindingCode = "unknown-backup"
+    package static let backupInOneRegion: FindingCode = "backup-in-one-region"
+    package static let backupAllowsLoss: FindingCode = "backup-allows-loss"
+    package static let backupNeverTested: FindingCode = "backup-never-tested"
+}
+
+/// Compares the times that the plan can reach with its objectives.
+struct ObjectiveRule: LintRule {
+    func findings(in context: LintContext) -> [Finding] {
+        let failovers = context.runbooks.filter { $0.scenario.movesRegion && !context.isPlannedMove($0.scenario) }
+        return objectives(context.plan.objectives) + rpo(failovers, context)
+            + failovers.flatMap { bound(of: $0, context) }
+    }
+
+    /// What a region wrote after its last report counts as lost, up to the end of the last lease that it may have
+    /// (safety contract, 3.2). So the gate may deny what the standby's own lag would allow.
+    private func rpo(_ failovers: [LintRunbook], _ context: LintContext) -> [Finding] {
+        let (plan, roundTrip) = (context.plan, context.facts.roundTrip)
+        let commits = failovers.compactMap { FailoverBound(plan: plan, scenario: $0.scenario, roundTrip: roundTrip) }
+            .map(\.commitWhenSilent)
+        let gauges = plan.gauges(of: .replicationLag).filter { !$0.isAboutBackups }
+        guard let rpo = plan.objectives.rpo, let commit = commits.max(), let every = gauges.map(\.every).max() else {
+            return []
+        }
+        let counted = every + plan.detection.reportEvery * 2 + roundTrip + commit + plan.longestHold
+        guard counted > rpo else { return [] }
+        let message = """
+            the rpo of \(rpo.text) may hold failovers even if the standby is up to date: up to \(counted.rounded) of a failed \
+            region's writes count as lost, because it may write until its last lease ends; increase the rpo, or shorten the \
+            times of detection
+            """
+        return [Finding(.warning, .rpoHoldsFailovers, at: PlanPath.root["objectives"]["rpo"], message)]
+    }
+
+    private func objectives(_ objectives: Objectives) -> [Finding] {
+        let path = PlanPath.root["objectives"]
+        var findings: [Finding] = []
+        if let rto = objectives.rto, let longest = objectives.maxTolerableDowntime, rto > longest {
+            let message =
+                "an RTO of \(rto.text) is longer than the maximum tolerable downtime of \(longest.text); shorten it"
+            findings.append(Finding(.error, .rtoUnreachable, at: path["rto"], message))
+        }
+        if objectives.rto == nil {
+            findings.append(Finding(.note, .noObjective, at: path, "there is no rto, so no recovery counts as late"))
+        }
+        if objectives.rpo == nil {
+            let message = "there is no rpo, so no failover is held because of data loss"
+            findings.append(Finding(.note, .noObjective, at: path, message))
+        }
+        return findings
+    }
+
+    private func bound(of runbook: LintRunbook, _ context: LintContext) -> [Finding] {
+        let (plan, scenario) = (context.plan, runbook.scenario)
+        guard let bound = RecoveryBound(plan: plan, scenario: scenario, roundTrip: context.facts.roundTrip) else {
+            let message = "there is no upper bound for the time until this scenario moves the application"
+            return [Finding(.note, .failoverBound, at: runbook.path, message)]
+        }
+        let slow = rto(bound, runbook, plan.objectives) ?? rtoAfterPlannedStop(bound, runbook, plan.objectives)
+        return [Finding(.note, .failoverBound, at: runbook.path, text(bound))] + [slow].compactMap { $0 }
+    }
+
+    private func text(_ bound: RecoveryBound) -> String {
+        let people = bound.waitsForPeople ? " plus the time that people take" : ""
+        let failover = bound.failover
+        let resolvers = bound.cached > .zero ? ", and resolvers use the old address for up to \(bound.cached.text)" : ""
+        return """
+            if the active region fails and the target is ready, the application moves within \(failover.commit.rounded) \
+            (\(failover.commitWhenSilent.rounded) if the agents there are silent\(plannedStop(failover))); the runbook then \
+            takes at most \(bound.runbook.longest.rounded)\(people)\(resolvers)
+            """
+    }
+
+    private func plannedStop(_ bound: FailoverBound) -> String {
+        guard bound.commitAfterPlannedStop > bound.commit else { return "" }
+        return ", \(bound.commitAfterPlannedStop.rounded) while a controller restarts"
+    }
+
+    private func rtoAfterPlannedStop(
+        _ bound: RecoveryBound,
+        _ runbook: LintRunbook,
+        _ objectives: Objectives
+    ) -> Finding? {
+        guard let rto = objectives.rto, bound.longestAfterPlannedStop > rto else { return nil }
+        let message = """
+            a region that fails while a controller is away by plan may take \(bound.longestAfterPlannedStop.rounded), longer than \
+            the RTO of \(rto.text); shorten lease.handover, and end a restart of controllers within it
+            """
+        return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
+    }
+
+    private func rto(_ bound: RecoveryBound, _ runbook: LintRunbook, _ objectives: Objectives) -> Finding? {
+        guard let rto = objectives.rto, bound.longest > rto else { return nil }
+        if bound.failover.commit > rto {
+            let message = """
+                the RTO of \(rto.text) cannot be met: the failover alone may take \(bound.failover.commit.rounded); \
+                shorten the times of detection, or lengthen the RTO
+                """
+            return Finding(.error, .rtoUnreachable, at: runbook.path, message)
+        }
+        let message = """
+            in the worst case recovery takes \(bound.longest.rounded), longer than the RTO of \(rto.text); \
+            shorten the steps' time-outs and tries, or lengthen the RTO
+            """
+        return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
+    }
+}
+
+extension Duration {
+    /// Rounded up to whole seconds, since a bound must not be rounded down.
+    fileprivate var rounded: String { Duration.seconds((wholeMilliseconds + 999) / 1000).text }
+}
+
+/// An objective for the loss of data is kept only where something measures how far a standby is behind.
+struct GaugeRule: LintRule {
+    func findings(in context: LintContext) -> [Finding] {
+        let gauges = context.plan.gauges(of: .replicationLag)
+        return gauges.flatMap(defects) + (gauges.isEmpty ? unkept(context.plan.objectives) : [])
+    }
+
+    private func unkept(_ objectives: Objectives) -> [Finding] {
+        guard objectives.rpo != nil else { return [] }
+        let message = """
+            no check measures how far a standby is behind, so a failover may start although its loss is unknown; \
+            add a check postgres.replication, add measures: \(Self.lag) to another check that measures it, or remove the \
+            rpo if there is no data
+            """
+        return [Finding(.warning, .lossNotMeasured, at: PlanPath.root["objectives"]["rpo"], message)]
+    }
+
+    private func defects(_ check: CheckDefinition) -> [Finding] {
+        let path = LintContext.checks[check.id]
+        var findings: [Finding] = []
+        if check.uses.kind?.canMeasureLoss != true {
+            let message = """
+                \(check.uses) cannot measure that; use postgres.replication, backup, or a hook that prints \
+                | \(ReplicationFigure.lag.rawValue)=NUMBER
+                """
+            findings.append(Finding(.error, .cannotMeasure, at: path["measures"], message))
+        }
+        if !check.from.contains(.local) {
+            let message = "only the standby's own region can measure this; write from: [local]"
+            findings.append(Finding(.error, .cannotMeasure, at: path["from"], message))
+        }
+        return findings
+    }
+
+    private static let lag = CheckDefinition.Measure.replicationLag.rawValue
+}
+
+/// Backups must outlive their region, be young enough, and be known to work.
+struct BackupRule: LintRule {
+    func findings(in context: LintContext) -> [Finding] {
+        context.plan.checks.filter(\.isAboutBackups).flatMap { check in
+            let path = LintContext.checks[check.id]
+            return places(of: check, at: path) + absences(of: check, at: path, context)
+                + age(of: check, at: path, context.plan.objectives) + tests(of: check, at: path, context)
+        }
+    }
+
+    private func places(of check: CheckDefinition, at path: PlanPath) -> [Finding] {
+        guard check.from.contains(.vantage) else { return [] }
+        let message =
+            "agents of other regions would check their own backups instead of this region's; write from: [local]"
+        return [Finding(.error, .ownBackupsOnly, at: path["from"], message)]
+    }
+
+    /// An agent that can test a backup has it.
+    private func absences(of check: CheckDefinition, at path: PlanPath, _ context: LintContext) -> [Finding] {
+        guard let agents = context.facts.agents, let name = check.with.text("backup") else { return [] }
+        let owners = Set(agents.filter { $0.hooks.contains(BackupName(name).testHook) }.map(\.region))
+        let path = path["with"]["backup"]
+        guard !owners.isDisjoint(with: context.servingRegions.map(\.id)) else {
+            let remedy = name.suggestion(among: AgentNoun.backup.names(in: agents.flatMap(\.hooks)))
+            let advice = remedy ?? "add them to an agent.yaml in each serving region"
+            let message = "no agent has the backups \(name); \(advice)"
+            return [Finding(.error, .unknownBackup, at: path, message)]
+        }
+        return context.servingRegions.filter { !owners.contains($0.id) }.map { region in
+            let message = """
+                no agent in \(region.id) has the backups \(name), so they may be lost together with the data; copy them there, \
+                and add them to an agent.yaml
+                """
+            return Finding(.warning, .backupInOneRegion, at: path, message)
+        }
+    }
+
+    private func age(of check: CheckDefinition, at path: PlanPath, _ objectives: Objectives) -> [Finding] {
+        let age = check.with.text("age_above").flatMap { Duration(text: $0) }
+        guard let rpo = objectives.rpo, let age, age > rpo else { return [] }
+        let message = """
+            a restore may lose \(age.text) without a warning, but the rpo is \(rpo.text); archive the log, or \
+            make backups more often and remove age_above
+            """
+        return [Finding(.warning, .backupAllowsLoss, at: path["with"]["age_above"], message)]
+    }
+
+    private func tests(of check: CheckDefinition, at path: PlanPath, _ context: LintContext) -> [Finding] {
+        guard let name = check.with.text("backup") else { return [] }
+        let tests = context.runbooks.flatMap { $0.steps(.backupTest) }
+        guard !tests.contains(where: { $0.step.action.with.text("backup") == name }) else { return [] }
+        let message =
+            "no scenario tests whether the backups \(name) can be restored; add one with the step \(BackupName.test)"
+        return [Finding(.warning, .backupNeverTested, at: path["with"]["backup"], message)]
+    }
+}

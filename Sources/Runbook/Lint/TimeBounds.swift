@@ -1,0 +1,142 @@
+import Domain
+
+/// How long it can take from the loss of a region until its clients are redirected to the other: an upper bound while there is a leader
+/// and the target is ready. Waiting for people is left out.
+package struct RecoveryBound: Hashable, Sendable {
+    package let failover: FailoverBound
+    package let runbook: RunbookBound
+    /// How long resolvers may remember what the runbook changes.
+    package let cached: Duration
+    package let waitsForPeople: Bool
+
+    package var longest: Duration { failover.commit + afterCommit }
+    /// Where it is lost while a controller whose vote is needed is away by plan, from that one's return.
+    package var longestAfterPlannedStop: Duration { failover.commitAfterPlannedStop + afterCommit }
+
+    private var afterCommit: Duration { runbook.longest + cached }
+
+    /// - Returns: `nil` if there is no bound, because no check runs from outside.
+    package init?(plan: Plan, scenario: Scenario, roundTrip: Duration) {
+        guard let failover = FailoverBound(plan: plan, scenario: scenario, roundTrip: roundTrip) else { return nil }
+        self.failover = failover
+        runbook = RunbookBound(scenario.runbook)
+        let groups = scenario.runbook.filter { $0.action.controllerStep == .dnsFailover }
+            .compactMap { $0.action.with.text("record") }
+        let records = groups.compactMap { plan.dnsGroup(DNSGroupID($0)) }.flatMap(\.records)
+        cached = records.map(\.ttl).max() ?? .zero
+        waitsForPeople = scenario.mode == .approval || runbook.waitsForPeople
+    }
+}
+
+/// How long a region can have failed before the epoch moves away from it (rule L1). It is an upper bound that follows
+/// from the plan's times. It holds while a leader, a majority of controllers and a majority of vantage regions are up,
+/// the target is ready, and no round trip, to a host or to the store, takes longer than the one given.
+///
+/// With `every`, `timeout` and `down_after` of the slowest critical check, and *q* for the round trip:
+///
+/// - *seen down*: `every + timeout` until the first bad result, since one that was good just before the failure is followed by
+///   a bad one after `every`, and that one takes at most `timeout`; `down_after − 1` more of at most `max(every, timeout)`
+///   each; and `report_every + q` until a controller hears it.
+/// - *silent*: `silence_after + q`, since the last report may have been under way.
+/// - *verdict*: the later of both, and `confirm`. That is counted from the first bad result where every agent of a vantage
+///   region turns at once; where they turn one by one the region abstains in between, and only from there is it sure.
+/// - *proposal*: the trigger's `for`, then `2 q`: verdicts are published, the leader proposes.
+/// - *votes*: `longestHold` after the last grant. To a silent region that was at most `q` after the failure, so it runs side
+///   by side with detection. To a region whose agents still report it is as late as `q` after the proposal.
+/// - *commit*: `2 q`: votes, and the leader's transaction.
+///
+/// A region that fails while a controller is away by plan holds what that one has left to it. Where its vote is needed, it
+/// comes `longestHold` of those last grants after its return.
+package struct FailoverBound: Hashable, Sendable {
+    /// Until the verdict takes effect, at the latest of both cases.
+    package let verdict: Duration
+    /// Until the commit, where the region's agents have fallen silent.
+    package let commitWhenSilent: Duration
+    /// Until the commit, where they still report but their fences cannot confirm.
+    package let commitWhenReporting: Duration
+
+    /// Until the commit, from the failure or from the return of a controller that had stopped by plan, whichever is later.
+    package let commitAfterPlannedStop: Duration
+
+    /// The bound of L1, for every kind of failure.
+    package var commit: Duration { max(commitWhenSilent, commitWhenReporting) }
+
+    /// - Returns: `nil` if there is no bound, because no check runs from outside.
+    package init?(plan: Plan, scenario: Scenario, roundTrip: Duration) {
+        let critical = plan.checks.filter(\.isCritical)
+        let (vantage, local) = (
+            critical.filter { $0.from.contains(.vantage) }, critical.filter { $0.from.contains(.local) }
+        )
+        guard scenario.when.verdicts.contains(.failed), !vantage.isEmpty else { return nil }
+        let detection = plan.detection
+        let hearing = detection.reportEvery + roundTrip
+        func seenDown(_ checks: [CheckDefinition]) -> Duration {
+            (checks.map(\.longestUntilDown).max() ?? .zero) + hearing
+        }
+        let whenSilent = max(seenDown(vantage), detection.silenceAfter + roundTrip) + detection.confirm
+        let whenReporting = seenDown(vantage + local) + detection.confirm
+        let standing = scenario.when.standing ?? .zero
+        let hold = plan.longestHold
+        self.verdict = max(whenSilent, whenReporting)
+        commitWhenSilent = max(whenSilent + standing + roundTrip * 2, roundTrip + hold) + roundTrip * 2
+        commitWhenReporting = whenReporting + standing + roundTrip * 3 + hold + roundTrip * 2
+        let longHold = plan.fencing == .lease ? detection.handOver.longestHold : .zero
+        commitAfterPlannedStop = max(commitWhenSilent, commitWhenReporting, longHold + roundTrip * 2)
+    }
+}
+
+extension CheckDefinition {
+    fileprivate var longestUntilDown: Duration { every + timeout + max(every, timeout) * (downAfter - 1) }
+}
+
+/// How long a runbook can take, if every step needs all its tries and each takes all its time. Waiting for people is left
+/// out: no plan bounds that.
+package struct RunbookBound: Hashable, Sendable {
+    package let longest: Duration
+    package let waitsForPeople: Bool
+
+    package init(_ steps: [Step]) {
+        longest = CriticalPath(through: steps, taking: \.longest).length
+        waitsForPeople = steps.contains(where: \.asksPeople)
+    }
+}
+
+extension Step {
+    /// How long it can take, but for people.
+    package var longest: Duration {
+        guard !asksPeople else { return .zero }
+        let tries = min(max(1, retry.attempts), Self.mostTries)
+        return (1..<tries).reduce(timeout * tries) { $0 + retry.wait(afterFailures: $1) }
+    }
+
+    var asksPeople: Bool { action.uses.kind == .approval }
+
+    /// What lint lets through; more would only make this slow.
+    private static var mostTries: Int { 100 }
+}
+
+/// How long a drill that moves the application can take, but for people, and for databases that become standbys again: these may have
+/// to copy all data, and interrupt nobody.
+package struct DrillBound: Hashable, Sendable {
+    package let there: Duration
+    package let stay: Duration
+    package let back: Duration
+
+    package var longest: Duration { there + stay + back }
+
+    /// - Returns: `nil` for a drill that moves nothing.
+    package init?(_ drill: Drill, of plan: Plan) {
+        guard let scenario = plan.movingScenario(of: drill.id), let failback = plan.failback else { return nil }
+        there = Self.longestMove(by: scenario, plan)
+        stay = drill.stay ?? Drill.usualStay
+        back = Self.longestMove(by: failback, plan)
+    }
+
+    /// A proposal without its votes is given up at its deadline.
+    private static func longestMove(by scenario: Scenario, _ plan: Plan) -> Duration {
+        let steps = scenario.runbook.filter { step in
+            step.action.agentStep != .postgres(.rejoin) && step.action.agentStep != .postgres(.follow)
+        }
+        return plan.detection.proposalDeadline + RunbookBound(steps).longest
+    }
+}

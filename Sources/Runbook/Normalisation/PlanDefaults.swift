@@ -1,0 +1,81 @@
+import Domain
+
+extension Scenario {
+    /// The place of the `activate` step that a runbook gets by default, and the runbook with it; `nil` if it needs none.
+    ///
+    /// After a failover `/active` answers 200 only from the runbook's `activate` step on (safety contract, 3.1). A
+    /// runbook that moves the application and has no such step gets one just before its first DNS step, so that clients
+    /// who are led to the target find it active. Without a DNS step it is `/active` itself that leads clients there, so
+    /// the step comes after all that they need.
+    package func withDefaultActivation() -> (scenario: Scenario, index: Int)? {
+        guard movesRegion, !runbook.contains(where: { $0.action.uses.kind == .activate }) else {
+            return nil
+        }
+        let graph = StepGraph(runbook)
+        let dnsSteps = runbook.filter { $0.action.controllerStep == .dnsFailover }.map(\.id)
+        let later = graph.downstream(of: dnsSteps)
+        let first = runbook.firstIndex { dnsSteps.contains($0.id) && !later.contains($0.id) }
+        let step = Step(
+            id: freeName,
+            action: Action(uses: Use(.activate)),
+            needs: first.map { runbook[$0].needs } ?? StepGraph(stepsForClients).last,
+            timeout: StepKind.activate.entry.defaultTimeout
+        )
+        var scenario = self
+        // Nothing that it needs is a DNS step, so that every DNS step can need it without a cycle.
+        for index in runbook.indices where dnsSteps.contains(runbook[index].id) {
+            scenario.runbook[index].needs.append(step.id)
+        }
+        let index = first ?? runbook.count
+        scenario.runbook.insert(step, at: index)
+        return (scenario, index)
+    }
+
+    /// All but those that make other servers standbys, which may take hours, or tell people, and that nothing else needs.
+    private var stepsForClients: [Step] {
+        let own = runbook.filter { !$0.action.isNothingToClients }.map(\.id)
+        let needed = StepGraph(runbook).upstream(of: own).union(own)
+        return runbook.filter { needed.contains($0.id) }
+    }
+
+    private var freeName: StepID {
+        let taken = Set(runbook.map(\.id))
+        let names = ["activate"] + (2...(runbook.count + 2)).map { "activate-\($0)" }
+        return names.map { StepID($0) }.first { !taken.contains($0) } ?? "activate"
+    }
+}
+
+extension Action {
+    fileprivate var isNothingToClients: Bool {
+        let kinds: [StepKind?] = [.agent(.postgres(.rejoin)), .agent(.postgres(.follow)), .controller(.notify)]
+        return kinds.contains(uses.kind)
+    }
+}
+
+extension Plan {
+    /// The plan with the defaults of its checks of backups.
+    ///
+    /// What a restore may lose is the objective for the loss of data. And where nothing follows the data in another region, a
+    /// failover can only bring back what a backup has: so the backups tell what it would lose.
+    package func withBackupDefaults() -> Plan {
+        let isMeasured = !gauges(of: .replicationLag).isEmpty
+        var plan = self
+        for index in checks.indices where checks[index].isAboutBackups {
+            if let rpo = objectives.rpo, checks[index].with["age_above"] == nil {
+                plan.checks[index].with["age_above"] = .text(rpo.text)
+            }
+            if !isMeasured { plan.checks[index].measures = .replicationLag }
+        }
+        return plan
+    }
+}
+
+extension CheckDefinition {
+    /// Whether it judges backups: what they lack makes no region unfit to serve.
+    package var isAboutBackups: Bool { uses.kind == .backup }
+
+    /// Whether it looks at what later recoveries rest on, and not at whether a region could take over now.
+    package var isAboutPrecautions: Bool {
+        isAboutBackups || uses.kind == .bucket || uses.kind == .cloudFormation
+    }
+}
