@@ -1,5 +1,6 @@
 import Domain
 import Ports
+import YAML
 
 /// A plan as people keep it: some of its texts may stand in files beside it, as `text: {file: outage.txt}`.
 ///
@@ -56,4 +57,110 @@ struct TextBeside: Sendable {
 extension String {
     /// The directory of the file that this path leads to, with a slash; empty for the present one.
     fileprivate var directory: String { lastIndex(of: "/").map { String(self[...$0]) } ?? "" }
+}
+
+/// Puts texts that stand in files of their own into a plan: into its tree, which keeps all places, and into its YAML.
+struct TextInsertion {
+    /// The texts, by where the plan names their files.
+    private(set) var files: [TextPlace: TextBeside] = [:]
+    /// What gives way to each text in its line.
+    private var gaps: [TextPlace: Range<Int>] = [:]
+    private let lines: [[Unicode.Scalar]]
+    private let directory: String
+
+    /// - Parameters:
+    ///   - text: the YAML of the plan.
+    ///   - directory: where the files are, with a slash; empty for the present one.
+    init(text: String, directory: String) {
+        lines = text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false).map(Array.init)
+        self.directory = directory
+    }
+
+    /// The YAML with the texts in it. Nothing comes into another line.
+    var source: String {
+        var lines = lines
+        for (place, gap) in gaps.sorted(by: { $1.key < $0.key }) {
+            let scalar = files[place].map { YAMLScalar.text($0.text) } ?? ""
+            lines[place.line - 1].replaceSubrange(gap, with: scalar.unicodeScalars)
+        }
+        var source = String.UnicodeScalarView()
+        source.append(contentsOf: lines.joined(separator: ["\n"]))
+        return String(source)
+    }
+
+    /// The part of the plan with the texts in it. A file that cannot be read becomes a finding.
+    mutating func fill(_ part: PlanPart, _ readFile: (String) throws(PortError) -> String) -> Tree {
+        var tree = part.tree
+        switch tree.content {
+        case .scalar: break
+        case .list(let items):
+            tree.content = .list(
+                items.enumerated().map { index, item in
+                    fill(PlanPart(tree: item, path: part.path[index], reader: part.reader), readFile)
+                }
+            )
+        case .table(let entries) where part.path.isText && entries.map(\.key) == ["file"]:
+            do {
+                tree.content = .scalar(try text(of: part, named: entries[0].value, readFile), isQuoted: true)
+            } catch {
+                part.refuse(.badValue, error.message)
+                tree.content = .scalar("", isQuoted: true)
+            }
+        case .table(let entries):
+            tree.content = .table(
+                entries.map { entry in
+                    var filled = entry
+                    filled.value = fill(part.value(of: entry), readFile)
+                    return filled
+                }
+            )
+        }
+        return tree
+    }
+
+    private mutating func text(
+        of part: PlanPart,
+        named name: Tree,
+        _ readFile: (String) throws(PortError) -> String
+    ) throws(PortError) -> String {
+        guard case .scalar(let fileName, _) = name.content, !fileName.isEmpty,
+            let gap = gap(for: part.tree.place, fileName, at: name.place)
+        else { throw PortError(.rejected, "write the name of the file in one line, as in {file: outage.txt}") }
+        guard !fileName.hasPrefix("/"), !fileName.split(separator: "/").contains("..") else {
+            throw PortError(.rejected, "\(fileName) is not below the directory of the plan; move it there")
+        }
+        let path = directory + fileName
+        var text = try readFile(path).replacing("\r\n", with: "\n")
+        if text.hasPrefix("\u{FEFF}") { text.unicodeScalars.removeFirst() }
+        text = text.withoutLastBreaks
+        guard !text.isEmpty else { throw PortError(.rejected, "\(path) is empty; write the text into it") }
+        guard text.utf8.count <= Self.mostBytes else {
+            throw PortError(.rejected, "\(path) is longer than \(Self.mostBytes >> 10) KiB; shorten it")
+        }
+        files[part.tree.place] = TextBeside(path: path, text: text)
+        gaps[part.tree.place] = gap
+        return text
+    }
+
+    /// The columns from `{` to `}`, or where the key stands in a line of its own, from there to the end of the name; `nil` where it is
+    /// written in another way.
+    private func gap(for place: TextPlace, _ fileName: String, at namePlace: TextPlace) -> Range<Int>? {
+        guard place.line == namePlace.line, lines.indices.contains(place.line - 1) else { return nil }
+        let (line, start) = (lines[place.line - 1], place.column - 1)
+        let name = line.dropFirst(namePlace.column - 1)
+        let ways = [fileName, "\"\(fileName)\"", "'\(fileName)'"].map { Array($0.unicodeScalars) }
+        guard let written = ways.first(where: name.starts) else { return nil }
+        let end = name.startIndex + written.count
+        guard line[start] == "{" else { return line[start...].starts(with: "file".unicodeScalars) ? start..<end : nil }
+        let closing = line[end...].firstIndex { $0 != " " }
+        return closing.flatMap { line[$0] == "}" ? start..<$0 + 1 : nil }
+    }
+
+    /// A long letter to customers. Messengers take far less.
+    private static let mostBytes = 16_384
+}
+
+extension PlanPath {
+    /// Whether people read what stands there: the texts of an announcement and of a message.
+    fileprivate var isText: Bool { [.name("text"), .name("over")].contains(parts.last) }
 }

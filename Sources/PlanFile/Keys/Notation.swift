@@ -129,7 +129,6 @@ extension Notation {
         )
     }
 
-    /// A section.
     static func section(_ table: KeyTable<Value>) -> Notation {
         Notation(text: "a table", read: { table.read($0) }, write: { table.outline(of: $0) })
     }
