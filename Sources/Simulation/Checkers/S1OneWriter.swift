@@ -1,5 +1,17 @@
 import Domain
 
+/// S1: at no instant are writes possible in two regions, from the instant a fence opens until it has closed.
+struct OneWriter: Checker {
+    let rule = "S1"
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        guard case .fenceOpened(let application, let region, let agent) = event else { return nil }
+        let others = world.regionsWithOpenFences(of: application).filter { $0 != region }
+        guard !others.isEmpty else { return nil }
+        return "\(agent) in \(region) lets \(application) be written while \(others) does"
+    }
+}
+
 /// 3.1, rule 8: after a restore no lease is granted and nothing is done for an application until a person has declared where it is active.
 struct HeldUntilDeclared: Checker {
     let rule = "S1"

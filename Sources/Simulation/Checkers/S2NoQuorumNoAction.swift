@@ -1,0 +1,457 @@
+import Domain
+
+/// S2, first half: an epoch moves only on the standing votes of a majority of the controllers.
+struct EnoughVotes: Checker {
+    let rule = "S2"
+    private var standing: [ApplicationID: [ControllerID: Vote]] = [:]
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        switch event {
+        case .voted(let vote): standing[vote.application, default: [:]][vote.controller] = vote
+        case .votesVoid(let application, let controller): standing[application]?[controller] = nil
+        case .journalled(let record):
+            if case .failover(.epochCommitted(let proposal, _, _)) = record.event { return judge(proposal, world) }
+        default: break
+        }
+        return nil
+    }
+
+    private func judge(_ proposal: Proposal, _ world: World) -> String? {
+        let votes = (standing[proposal.application] ?? [:]).values.filter {
+            $0.proposal == proposal.number && $0.epoch == proposal.epoch
+        }
+        let set = world.store.state.board.controllerSet
+        let voters = Set(votes.map(\.controller))
+        guard !set.isMajority(where: voters.contains) else { return nil }
+        return "epoch \(proposal.epoch.next) of \(proposal.application) has \(votes.count) votes of \(set.majority)"
+    }
+}
+
+/// S2: a proposal rests on the verdicts that a majority of the configured controllers has published by the present plan.
+struct AgreedByMajority: Checker {
+    let rule = "S2"
+    private var published: [ControllerID: [Shown]] = [:]
+
+    private struct Shown {
+        var opinions: [VerdictOpinion]
+        /// `nil` while it is shown.
+        var until: Instant?
+    }
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        if case .published(let opinions, let controller) = event {
+            note(opinions, by: controller, at: world.scheduler.now)
+        }
+        guard case .journalled(let record) = event,
+            case .failover(.proposalOpened(let proposal)) = record.event,
+            case .scenario(let id, _) = proposal.cause,
+            let verdicts = world.setting.plan(of: proposal.application).scenario(id)?.when.verdicts
+        else { return nil }
+        let set = world.store.state.board.controllerSet
+        let agreeing = set.members.count { holds($0, verdicts, on: proposal, world) }
+        guard agreeing < set.majority else { return nil }
+        return "\(proposal.source) is given up, but only \(agreeing) of \(set.members.count) controllers agree"
+    }
+
+    private mutating func note(_ opinions: [VerdictOpinion], by controller: ControllerID, at now: Instant) {
+        var shown = published[controller, default: []]
+        if let last = shown.indices.last { shown[last].until = now }
+        shown.removeAll { $0.until.map { now - $0 >= Self.memory } ?? false }
+        published[controller] = shown + [Shown(opinions: opinions)]
+    }
+
+    /// Now, or so lately that the leader may not have heard of the end.
+    private func holds(_ controller: ControllerID, _ verdicts: [Verdict], on proposal: Proposal, _ world: World) -> Bool
+    {
+        let plan = world.store.state.planVersions[proposal.application]
+        let shown = published[controller, default: []].filter { shown in
+            shown.until.map { world.scheduler.now - $0 < Self.memory } ?? true
+        }
+        return shown.flatMap(\.opinions).contains {
+            $0.application == proposal.application && $0.region == proposal.source && verdicts.contains($0.verdict)
+                && $0.planVersion == plan
+        }
+    }
+
+    private static var memory: Duration { .seconds(10) }
+}
+
+/// S2, second half: no region is failed over automatically unless a majority of the vantage regions really had trouble to reach it.
+struct SeenFromOutside: Checker {
+    let rule = "S2"
+    private let regions: [RegionID]
+    /// When a vantage region was last really unable to reach the application.
+    private var lastTrouble: [Sight: Instant] = [:]
+
+    private var edges = FaultEdges()
+
+    init(_ setting: Setting) { regions = setting.regions.map(\.id) }
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        if edges.isNews(event) { look(at: world) }
+        guard case .journalled(let record) = event,
+            case .failover(.epochCommitted(let proposal, _, _)) = record.event
+        else { return nil }
+        look(at: world)
+        return judge(proposal, world)
+    }
+
+    private mutating func look(at world: World) {
+        for application in world.setting.applications {
+            for to in regions {
+                let serves = world.services.serves(application, in: to)
+                for from in regions where from != to {
+                    guard !serves || !world.network.isGood(.region(from), .region(to)) else { continue }
+                    lastTrouble[Sight(from: from, to: to, application: application)] = world.scheduler.now
+                }
+            }
+        }
+    }
+
+    private func judge(_ proposal: Proposal, _ world: World) -> String? {
+        guard proposal.cause.order == nil else { return nil }
+        let vantage = regions.filter { $0 != proposal.source }
+        let blind = vantage.filter { from in
+            let sight = Sight(from: from, to: proposal.source, application: proposal.application)
+            return lastTrouble[sight].map { world.scheduler.now - $0 < Self.memory } ?? false
+        }
+        guard blind.count < vantage.count / 2 + 1 else { return nil }
+        return "\(proposal.source) was failed over, but of \(vantage) only \(blind) had trouble to reach it"
+    }
+
+    /// Older sights may still be the evidence: reports are late, proposals wait for votes.
+    private static var memory: Duration { .seconds(45) }
+}
+
+/// S2: no region is failed over automatically while a vantage region without any trouble sees it up.
+struct NobodyElseSeesItUp: Checker {
+    let rule = "S2"
+    private let setting: Setting
+    /// The last trouble with a region's sight or reports.
+    private var lastTrouble: [RegionID: Instant] = [:]
+    private var edges = FaultEdges()
+
+    init(_ setting: Setting) { self.setting = setting }
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        if edges.isNews(event) { look(at: world) }
+        switch event {
+        case .agentEnded(let agent), .agentStarted(let agent):
+            world.agent(agent).map { lastTrouble[$0.region] = world.scheduler.now }
+        case .journalled(let record):
+            guard case .failover(.epochCommitted(let proposal, _, _)) = record.event, proposal.cause.order == nil
+            else { return nil }
+            look(at: world)
+            return judge(proposal, at: world.scheduler.now)
+        default: break
+        }
+        return nil
+    }
+
+    /// A region is in trouble when it cannot reach any other place that matters, or another region does not serve.
+    private mutating func look(at world: World) {
+        let others = setting.databaseRegions.map(Site.region) + world.controllers.map(\.site)
+        for region in setting.regions.map(\.id) {
+            let reachesAll = others.allSatisfy { $0 == .region(region) || world.network.isGood(.region(region), $0) }
+            let serve = setting.databaseRegions.allSatisfy { place in
+                setting.applications.allSatisfy { world.services.serves($0, in: place) }
+            }
+            if !reachesAll || !serve { lastTrouble[region] = world.scheduler.now }
+        }
+    }
+
+    private func judge(_ proposal: Proposal, at now: Instant) -> String? {
+        // In bad weather a region may be silent, or its checks fail, without a fault.
+        guard setting.network.loss == 0, setting.network.longDelays == 0 else { return nil }
+        let clear = setting.regions.map(\.id).filter { region in
+            region != proposal.source && lastTrouble[region].map { now - $0 > Self.memory } ?? true
+        }
+        guard let witness = clear.first else { return nil }
+        return "\(proposal.source) was failed over while \(witness) saw it up all the time"
+    }
+
+    /// A verdict that was right is replaced, and its proposal closed, within this time.
+    private static var memory: Duration { .seconds(20) }
+}
+
+/// 3.3: a region whose view of another has never been good since the plan was applied has no voice about it.
+struct SeenUpBefore: Checker {
+    let rule = "S2"
+    private let regions: [RegionID]
+    private var applied: [ApplicationID: Instant] = [:]
+    /// When one region was last really able to reach the application in the other.
+    private var lastGood: [Sight: Instant] = [:]
+    private var edges = FaultEdges()
+
+    init(_ setting: Setting) { regions = setting.regions.map(\.id) }
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        if edges.isNews(event) { look(at: world) }
+        guard case .journalled(let record) = event else { return nil }
+        switch record.event {
+        case .plan(.applied(_, let plan, _, _, _)):
+            look(at: world)
+            applied[plan.application] = world.scheduler.now
+        case .failover(.proposalOpened(let proposal)):
+            look(at: world)
+            return judge(proposal)
+        default: break
+        }
+        return nil
+    }
+
+    private mutating func look(at world: World) {
+        for application in world.setting.applications {
+            for to in regions where world.services.serves(application, in: to) {
+                for from in regions where from != to && world.network.canTalk(.region(from), .region(to)) {
+                    lastGood[Sight(from: from, to: to, application: application)] = world.scheduler.now
+                }
+            }
+        }
+    }
+
+    private func judge(_ proposal: Proposal) -> String? {
+        guard proposal.cause.order == nil, let since = applied[proposal.application] else { return nil }
+        let vantage = regions.filter { $0 != proposal.source }
+        let voices = vantage.filter { from in
+            let sight = Sight(from: from, to: proposal.source, application: proposal.application)
+            return lastGood[sight].map { $0 > since } ?? false
+        }
+        guard voices.count < vantage.count / 2 + 1 else { return nil }
+        return "\(proposal.source) is given up, but of \(vantage) only \(voices) had reached it under this plan"
+    }
+}
+
+/// 3.3: if the controllers hear no agent at all, that is no evidence against a region.
+struct OwnSilence: Checker {
+    let rule = "S2"
+    private let setting: Setting
+    private var lastTrouble: [RegionID: Instant] = [:]
+    /// Several faults may begin in one instant: what stands only between them is nothing.
+    private var changedAt: Instant?
+
+    init(_ setting: Setting) { self.setting = setting }
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        if let at = changedAt, at < world.scheduler.now {
+            changedAt = nil
+            look(at: world)
+        }
+        switch event {
+        case .faultBegan(let fault), .faultEnded(let fault):
+            // It is reported before it changes anything: this is the last look at the old state.
+            if changedAt == nil { look(at: world) }
+            note(fault, at: world.scheduler.now)
+            changedAt = world.scheduler.now
+        case .agentEnded(let agent), .agentStarted(let agent):
+            world.agent(agent).map { lastTrouble[$0.region] = world.scheduler.now }
+        case .journalled(let record):
+            guard case .failover(.verdictTaken(_, let region, .unknown, _, _)) = record.event else { return nil }
+            look(at: world)
+            return judge(region, at: world.scheduler.now)
+        default: break
+        }
+        return nil
+    }
+
+    /// A fault that is not between a controller and the rest of the world may be trouble of any region.
+    private mutating func note(_ fault: Fault, at now: Instant) {
+        switch fault {
+        case .cut, .controllerKilled, .controllerStopped, .ordered, .controllersOrdered, .nameServerDown,
+            .nameServerThrottles,
+            .recordChanged, .tokenReplaced,
+            .gaugeStopped:
+            break
+        case .powerLoss, .slowPath, .serviceDown, .notReady, .replicationStalled, .agentKilled, .agentFrozen,
+            .agentDiskFull, .agentTearsRecord, .agentRecordDamaged, .agentFenceUnsound, .agentDiskLost, .hostStopped,
+            .hostClockStepped, .controllerFrozen, .controllerClockStepped, .storeDown,
+            .storeSlow, .storeDiskFull, .leadershipTaken, .controlPlaneLost, .glassBroken:
+            for region in setting.regions { lastTrouble[region.id] = now }
+        }
+    }
+
+    /// A region has trouble of its own when another one does not reach it, or a controller hears others and not it.
+    private mutating func look(at world: World) {
+        let regions = setting.regions.map(\.id)
+        for region in regions {
+            let others = regions.filter { $0 != region }
+            let isCutOff = others.contains { !world.network.isGood(.region(region), .region($0)) }
+            let isSingledOut = world.controllers.map(\.site).contains { site in
+                guard site != .region(region), !world.network.isGood(.region(region), site) else { return false }
+                return others.contains { site != .region($0) && world.network.isGood(.region($0), site) }
+            }
+            if isCutOff || isSingledOut { lastTrouble[region] = world.scheduler.now }
+        }
+    }
+
+    private func judge(_ region: RegionID, at now: Instant) -> String? {
+        guard setting.network.loss == 0, setting.network.longDelays == 0,
+            lastTrouble[region].map({ now - $0 > Self.memory }) ?? true
+        else { return nil }
+        return "\(region) is called unknown, though nothing but the controllers' own links failed"
+    }
+
+    private static var memory: Duration { .seconds(30) }
+}
+
+/// S2: no region is failed over automatically on trouble that has only just begun.
+struct StoodLongEnough: Checker {
+    let rule = "S2"
+    private let setting: Setting
+    /// When a vantage region was really unable to reach a region.
+    private var troubles: [Sight: [Instant]] = [:]
+
+    /// A fault has just begun.
+    private var faultAt: Instant?
+
+    private struct Sight: Hashable {
+        var from: RegionID
+        var to: RegionID
+    }
+
+    init(_ setting: Setting) { self.setting = setting }
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        if let begin = faultAt {
+            faultAt = nil
+            look(at: world, as: begin)
+        }
+        switch event {
+        // It is reported before it takes effect.
+        case .faultBegan: faultAt = world.scheduler.now
+        case .faultEnded, .stormEnded: look(at: world, as: world.scheduler.now)
+        case .journalled(let record):
+            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.order == nil else {
+                return nil
+            }
+            look(at: world, as: world.scheduler.now)
+            return judge(proposal, at: world.scheduler.now)
+        default: break
+        }
+        return nil
+    }
+
+    private mutating func look(at world: World, as now: Instant) {
+        for to in setting.databaseRegions {
+            let serves = setting.applications.allSatisfy { world.services.serves($0, in: to) }
+            for from in setting.regions.map(\.id) where from != to {
+                guard !serves || !world.network.isGood(.region(from), .region(to)) else { continue }
+                troubles[Sight(from: from, to: to), default: []].append(now)
+            }
+        }
+    }
+
+    private func judge(_ proposal: Proposal, at now: Instant) -> String? {
+        let vantage = setting.regions.map(\.id).filter { $0 != proposal.source }
+        let latest = now - setting.detection.confirm * 97 / 100
+        let old = vantage.filter { from in
+            let sight = Sight(from: from, to: proposal.source)
+            return troubles[sight]?.contains { $0 <= latest && $0 > now - Self.memory } ?? false
+        }
+        guard old.count < vantage.count / 2 + 1 else { return nil }
+        return "\(proposal.source) is to be failed over after less than \(setting.detection.confirm.text) of trouble"
+    }
+
+    /// Sights of this age may still be the evidence.
+    private static var memory: Duration { .seconds(120) }
+}
+
+/// 3.2: no region is failed over automatically that has served again for so long that every controller must know it.
+struct NotHealed: Checker {
+    let rule = "S2"
+    private let setting: Setting
+    /// Since when nothing has been wrong anywhere.
+    private var wellSince: Instant?
+    private var troubles = 0
+
+    init(_ setting: Setting) { self.setting = setting }
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        switch event {
+        case .faultBegan(let fault):
+            wellSince = world.scheduler.now
+            if fault.lastsUntilItEnds { troubles += 1 }
+        case .faultEnded(let fault):
+            wellSince = world.scheduler.now
+            if fault.lastsUntilItEnds { troubles -= 1 }
+        case .agentStarted, .agentEnded, .controllerStarted, .controllerEnded: wellSince = world.scheduler.now
+        case .journalled(let record):
+            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.order == nil else {
+                return nil
+            }
+            return judge(proposal, world)
+        default: break
+        }
+        return nil
+    }
+
+    private func judge(_ proposal: Proposal, _ world: World) -> String? {
+        guard troubles <= 0, let wellSince, setting.network.loss == 0, setting.network.longDelays == 0,
+            world.services.serves(proposal.application, in: proposal.source)
+        else { return nil }
+        let well = world.scheduler.now - wellSince
+        guard well > setting.detection.reportEvery * 3 + .seconds(3) else { return nil }
+        return "\(proposal.application) is moved from \(proposal.source), which had been well for \(well.text)"
+    }
+}
+
+extension Fault {
+    /// A person's order has no end, and is no trouble.
+    fileprivate var lastsUntilItEnds: Bool {
+        switch self {
+        case .agentKilled, .glassBroken, .controllerKilled, .controllerStopped, .leadershipTaken, .ordered,
+            .controllersOrdered,
+            .recordChanged,
+            .tokenReplaced, .gaugeStopped,
+            .hostClockStepped,
+            .controllerClockStepped:
+            false
+        case .powerLoss, .cut, .slowPath, .serviceDown, .notReady, .replicationStalled, .agentFrozen, .agentDiskFull,
+            .agentTearsRecord, .agentRecordDamaged,
+            .agentDiskLost, .agentFenceUnsound, .hostStopped, .controllerFrozen, .storeDown, .storeSlow, .storeDiskFull,
+            .controlPlaneLost, .nameServerDown,
+            .nameServerThrottles:
+            true
+        }
+    }
+}
+
+/// 3.2: no epoch moves while the journal has a freeze.
+struct NotFrozen: Checker {
+    let rule = "S2"
+    /// `nil` means every application, or an end that only a person sets.
+    private var freezes: [ApplicationID?: Timestamp?] = [:]
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        guard case .journalled(let record) = event else { return nil }
+        if case .controllers(.restored) = record.event {
+            freezes = [:]
+            for earlier in world.store.journal { _ = note(earlier) }
+        }
+        return note(record)
+    }
+
+    private mutating func note(_ record: JournalRecord) -> String? {
+        switch record.event {
+        case .freeze(.frozen(let application, _, _, let until)): freezes[application] = .some(until)
+        case .freeze(.unfrozen(let application, _, _)): freezes[application] = nil
+        case .failover(.epochCommitted(let proposal, _, _)):
+            let stands = [nil, proposal.application].contains { isInForce($0, at: record.at) }
+            return stands ? "\(proposal.application) moved to \(proposal.target) while it was frozen" : nil
+        default: break
+        }
+        return nil
+    }
+
+    private func isInForce(_ scope: ApplicationID?, at time: Timestamp) -> Bool {
+        guard let until = freezes[scope] else { return false }
+        return until.map { $0 > time } ?? true
+    }
+}
+
+/// How one region reaches an application in another.
+struct Sight: Hashable {
+    var from: RegionID
+    var to: RegionID
+    var application: ApplicationID
+}
