@@ -1,3 +1,4 @@
+import ArgumentParser
 import Dispatch
 import Domain
 import Foundation
@@ -64,5 +65,74 @@ final class Campaign: Sendable {
         let took = ContinuousClock.now - began
         guard isatty(2) == 1, let line = totals.withLock({ $0.progress(after: took) }) else { return }
         FileHandle.standardError.write(Data("\r\(line) ".utf8))
+    }
+}
+
+/// How large the clusters are that a campaign is about. Their seeds are the same as in a campaign about all sizes.
+struct ClusterSize: ExpressibleByArgument {
+    let controllers: Int
+    let agents: Int
+
+    init?(argument: String) {
+        let numbers = argument.split(separator: "x", omittingEmptySubsequences: false).map { Int($0) }
+        guard numbers.count == 2, let controllers = numbers[0], let agents = numbers[1] else { return nil }
+        self.controllers = controllers
+        self.agents = agents
+    }
+
+    /// Whether any of the first seeds has it: what they do not draw, none does.
+    var isEverDrawn: Bool { (1...10_000).contains { fits(seed: $0) } }
+
+    func fits(seed: UInt64) -> Bool {
+        let setting = Setting.drawn(seed: seed)
+        return setting.controllerRegions.count + setting.spareRegions.count == controllers
+            && setting.regions.count * setting.agentsPerRegion == agents && setting.applicationCount == 1
+    }
+}
+
+/// The results of all runs of a campaign.
+struct Totals {
+    /// Seeds that were begun, finished or not.
+    var begun: UInt64 = 0
+    /// Seeds that drew a cluster of another size.
+    var passedOver: UInt64 = 0
+    private var finished: UInt64 = 0
+    private(set) var failures: UInt64 = 0
+    private var simulated = Duration.zero
+    private var situations = Situations()
+    private var failovers = 0
+    private var orderedMoves = 0
+    private var holds = 0
+    private var lastProgress = Duration.zero
+
+    mutating func add(_ report: RunReport) {
+        finished += 1
+        if report.violation != nil { failures += 1 }
+        simulated += report.simulated
+        situations += report.situations
+        failovers += report.failovers
+        orderedMoves += report.orderedMoves
+        holds += report.holds
+    }
+
+    /// How far it is, not oftener than every other second.
+    mutating func progress(after took: Duration) -> String? {
+        guard took - lastProgress > .seconds(2) else { return nil }
+        lastProgress = took
+        return "\(finished) seeds, \(failures) failed, \(situations.total) situations, \(took.text)"
+    }
+
+    func summary(after took: Duration) -> String {
+        let minutes = max(Double(took.wholeMilliseconds), 1) / 60_000
+        let hours = Double(simulated.wholeMilliseconds) / 3_600_000
+        func rate(_ count: Int) -> String { String(format: "%.0f", Double(count) / minutes) }
+        return """
+            \(finished) seeds, \(failures) failed; \(String(format: "%.1f", hours)) simulated hours
+            \(situations.total) situations: \(situations.regionLosses) region losses, \(situations.partitions) partitions, \
+            \(situations.crashes) crashes, \(situations.pauses) pauses
+            \(failovers) failovers, \(orderedMoves) moves on order, \(holds) holds
+            a minute: \(String(format: "%.1f", hours / minutes)) simulated hours, \(rate(situations.total)) situations, \
+            \(rate(failovers + orderedMoves)) failovers and moves
+            """
     }
 }

@@ -1,4 +1,6 @@
 import Domain
+import Foundation
+import OperatorAPI
 import Ports
 
 /// An agent process's connections to all controllers, each made again after a pause when it breaks.
@@ -85,5 +87,170 @@ extension ControllerMessage {
         guard case .ack(var ack) = self else { return self }
         for index in ack.leases.indices { ack.leases[index].openProposal = nil }
         return .ack(ack)
+    }
+}
+
+/// One connection between an agent and a controller. What is sent while a path is cut is lost; when that lasts, both ends give up.
+final class Connection {
+    let id: ConnectionID
+    let agent: AgentWire
+    let gateway: SimulatedGateway
+    private unowned let world: World
+    private var isBroken = false
+    /// The gateway takes no report that is older than one it has had (handbook, 4.1).
+    private var newestReport: ReportNumber = 0
+    private var lastHeard: Instant
+
+    init(_ id: ConnectionID, agent: AgentWire, gateway: SimulatedGateway, world: World) {
+        self.id = id
+        self.agent = agent
+        self.gateway = gateway
+        self.world = world
+        lastHeard = world.scheduler.now
+        watch()
+    }
+
+    var identity: PeerIdentity { .agent(region: agent.host.region, id: agent.host.id) }
+    private var agentSite: Site { .region(agent.host.region) }
+
+    // MARK: Messages
+
+    func carry(_ message: AgentMessage) {
+        world.network.carry(from: agentSite, to: gateway.host.site) {
+            guard !self.isBroken else { return }
+            // If the receiving process is gone, its host tells the sender.
+            guard self.gateway.isOpen else { return self.controllerGone() }
+            guard self.isNews(message) else { return }
+            self.lastHeard = self.world.scheduler.now
+            self.gateway.receive(message, on: self)
+        }
+    }
+
+    private func isNews(_ message: AgentMessage) -> Bool {
+        guard case .report(let report) = message else { return true }
+        guard report.number > newestReport else { return false }
+        newestReport = report.number
+        return true
+    }
+
+    func carry(_ message: ControllerMessage) {
+        world.network.carry(from: gateway.host.site, to: agentSite) {
+            guard !self.isBroken else { return }
+            self.agent.receive(message, on: self)
+        }
+    }
+
+    // MARK: The end
+
+    /// A peer that is not heard for long is given up.
+    private func watch() {
+        world.scheduler.at(lastHeard + Self.patience) {
+            guard !self.isBroken else { return }
+            guard self.world.scheduler.now - self.lastHeard >= Self.patience else { return self.watch() }
+            self.end("not heard for \(Self.patience.text)")
+        }
+    }
+
+    private static var patience: Duration { .seconds(10) }
+
+    private func end(_ reason: String) {
+        guard !isBroken else { return }
+        isBroken = true
+        agent.lost(self, reason: reason)
+        gateway.lost(self, reason: reason)
+    }
+
+    /// The agent's host closes the connection, if it can still say so; else the controller finds out by the silence.
+    func agentGone() {
+        world.network.carry(from: agentSite, to: gateway.host.site) { self.end("closed by the agent") }
+    }
+
+    func controllerGone() {
+        world.network.carry(from: gateway.host.site, to: agentSite) { self.end("closed by the controller") }
+    }
+
+    /// A newer connection of the same agent has come.
+    func replaced() { end("replaced by a newer connection") }
+}
+
+/// Where agents and operators reach one controller process.
+final class SimulatedGateway: AgentGateway, @unchecked Sendable {
+    let events: AsyncStream<[GatewayEvent]>
+    let host: ControllerHost
+    private let input: AsyncStream<[GatewayEvent]>.Continuation
+    private let process: SimulatedProcess
+    private let scheduler: Scheduler
+    private var connections: [AgentID: Connection] = [:]
+    private var waiting: [OperatorRequest.ID: (OperatorAnswer?) -> Void] = [:]
+    private var lastRequest: UInt64 = 0
+
+    init(of host: ControllerHost, process: SimulatedProcess, scheduler: Scheduler) {
+        self.host = host
+        self.process = process
+        self.scheduler = scheduler
+        (events, input) = AsyncStream.makeStream()
+    }
+
+    var isOpen: Bool { process.isAlive }
+
+    // MARK: Agents
+
+    func accept(_ connection: Connection) {
+        guard process.isAlive else { return connection.controllerGone() }
+        connections[connection.agent.host.id]?.replaced()
+        connections[connection.agent.host.id] = connection
+        input.yield([.connected(connection.id, connection.identity)])
+        receive(.hello(connection.agent.hello), on: connection)
+    }
+
+    func receive(_ message: AgentMessage, on connection: Connection) {
+        let agent = connection.agent.host
+        guard process.isAlive, connections[agent.id] === connection else { return }
+        let received = ReceivedMessage(
+            agent: agent.id,
+            region: agent.region,
+            connection: connection.id,
+            message: message,
+            at: host.clock.now.instant
+        )
+        input.yield([.received(received)])
+    }
+
+    func lost(_ connection: Connection, reason: String) {
+        let agent = connection.agent.host.id
+        guard process.isAlive, connections[agent] === connection else { return }
+        connections[agent] = nil
+        input.yield([.disconnected(connection.id, connection.identity, reason: reason)])
+    }
+
+    func send(_ message: ControllerMessage, to agent: AgentID) {
+        guard process.isAlive else { return }
+        connections[agent]?.carry(message)
+    }
+
+    // MARK: Operators
+
+    /// Asks on behalf of a person; `nil` when the process ends before it has answered.
+    func ask(_ command: OperatorCommand, by name: OperatorName, then answered: @escaping (OperatorAnswer?) -> Void) {
+        guard process.isAlive else { return answered(nil) }
+        lastRequest += 1
+        let id = OperatorRequest.ID(connection: 0, number: lastRequest)
+        guard let body = try? JSONEncoder().encode(command) else { return answered(nil) }
+        waiting[id] = answered
+        input.yield([.requested(OperatorRequest(id: id, from: name, body: [UInt8](body), at: host.clock.now.instant))])
+    }
+
+    func answer(_ request: OperatorRequest.ID, with body: [UInt8]) {
+        guard process.isAlive, let answered = waiting.removeValue(forKey: request) else { return }
+        answered(try? JSONDecoder().decode(OperatorAnswer.self, from: Data(body)))
+    }
+
+    // MARK: The end
+
+    func drop() {
+        for agent in connections.keys.sorted() { connections[agent]?.controllerGone() }
+        connections = [:]
+        input.finish()
+        for request in waiting.keys.sorted(by: { $0.number < $1.number }) { waiting.removeValue(forKey: request)?(nil) }
     }
 }

@@ -5,7 +5,6 @@ import Ports
 ///
 /// The shell runs in an unstructured task, which is what starting a process is; all its tasks inherit this executor.
 final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
-    /// The state of the process.
     private enum State {
         /// Goes to `frozen` or `ended`.
         case running

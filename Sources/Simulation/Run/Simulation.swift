@@ -1,4 +1,5 @@
 import Domain
+import Logging
 import Runbook
 
 /// One run: a cluster is set up, faults strike it, they end, and then the active region dies for good.
@@ -174,5 +175,23 @@ package final class Simulation {
         let plan = setting.plan(of: application)
         return plan.scenarios.first.flatMap { FailoverBound(plan: plan, scenario: $0, roundTrip: .milliseconds(200)) }?
             .commit
+    }
+}
+
+/// Adds the logs of the shells to the trace of a run.
+struct TracedLog: LogHandler {
+    let name: String
+    let tell: @Sendable (String) -> Void
+    var metadata: Logger.Metadata = [:]
+    var logLevel: Logger.Level = .info
+
+    subscript(metadataKey key: String) -> Logger.Metadata.Value? {
+        get { metadata[key] }
+        set { metadata[key] = newValue }
+    }
+
+    func log(event: LogEvent) {
+        let details = (event.metadata ?? [:]).sorted { $0.key < $1.key }.map { "\($0)=\($1)" }
+        tell(([event.message.description] + details).joined(separator: " "))
     }
 }

@@ -58,3 +58,9 @@ final class Services {
 extension Int {
     fileprivate mutating func decrease() { self = Swift.max(0, self - 1) }
 }
+
+/// An application in one of its regions.
+struct Place: Hashable {
+    var application: ApplicationID
+    var region: RegionID
+}

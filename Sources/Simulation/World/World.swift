@@ -188,3 +188,93 @@ final class World: @unchecked Sendable {
         return (took, .failed(exitCode: 1, summary: "the deployment failed"))
     }
 }
+
+// The results of checks and probes.
+extension World {
+    func look(at check: AssignedCheck, from region: RegionID) -> Observation {
+        let subject = check.subject
+        guard region == subject || network.canTalk(.region(region), .region(subject)) else {
+            return Observation(outcome: .failed, summary: "no answer", took: check.timeout)
+        }
+        let took =
+            region == subject
+            ? Duration.milliseconds(2) : min(network.roundTrip(.region(region), .region(subject)), check.timeout)
+        let isGood: Bool
+        switch check.check {
+        case "ready": isGood = services.isReady(check.application, in: subject)
+        default: isGood = services.serves(check.application, in: subject)
+        }
+        return Observation(
+            outcome: isGood && took < check.timeout ? .passed : .failed,
+            summary: isGood ? "200" : "503",
+            took: took,
+            figures: figures(of: check, in: subject)
+        )
+    }
+
+    /// The readiness check of a standby measures how far it is behind.
+    private func figures(of check: AssignedCheck, in region: RegionID) -> [String: Double] {
+        guard check.check == "ready", services.isMeasured(check.application, in: region),
+            let lag = customers(of: check.application)?.lag(in: region)
+        else { return [:] }
+        return [ReplicationFigure.lag.rawValue: Double(lag.microseconds) / 1_000_000]
+    }
+
+    func look(at request: WebRequest, from site: Site, pinnedAddress: String?) -> Observation {
+        let application = setting.applications.first { request.url.hasPrefix("http://\($0).") }
+        let address =
+            pinnedAddress ?? application.flatMap { names.secondary.values(of: setting.record(of: $0)).first } ?? ""
+        guard let application, let region = setting.region(at: address), network.canTalk(site, .region(region)),
+            services.serves(application, in: region)
+        else { return Observation(outcome: .failed, summary: "no answer", took: request.timeout) }
+        return Observation(outcome: .passed, summary: "200", took: .milliseconds(5))
+    }
+}
+
+// Whether all is well, seen from outside the simulation.
+extension World {
+    var isWell: Bool {
+        setting.applications.allSatisfy { trouble(with: $0) == nil } && store.state.board.leader != nil
+            && store.outages == 0 && store.state.board.controllerSet.outgoing == nil && agents.allSatisfy(\.isUp)
+    }
+
+    /// Why not all is well.
+    var troubles: String {
+        let all = setting.applications.compactMap { trouble(with: $0) }
+        let gone = agents.filter { !$0.isUp }.map { "\($0.id) is gone" }
+        let leader = store.state.board.leader == nil ? ["there is no leader"] : []
+        let change = store.state.board.controllerSet.outgoing == nil ? [] : ["a change of controllers has not ended"]
+        let outage = store.outages == 0 ? [] : ["the store does not answer"]
+        return (all + gone + leader + outage + change).joined(separator: "; ")
+    }
+
+    /// Whether the only remaining controller is in the region, since the glass was broken: if that region dies, no decisions are
+    /// possible.
+    func isDecidedAlone(in region: RegionID) -> Bool {
+        controllers.contains(where: \.isGone)
+            && store.state.board.controllerSet.members.allSatisfy { controller($0)?.region == region }
+    }
+
+    func activeRegion(of application: ApplicationID) -> RegionID? {
+        store.state.board.applications[application]?.assignment.region
+    }
+
+    /// Why the application is not as it should be; `nil` when it is.
+    func trouble(with application: ApplicationID) -> String? {
+        guard let board = store.state.board.applications[application] else {
+            return "\(application) has no epoch"
+        }
+        let region = board.assignment.region
+        if isHeld(application) { return "\(application) was not declared active anywhere" }
+        if board.openProposal != nil { return "\(application) has an open proposal" }
+        if !isOpen(application, in: region) { return "\(application) cannot be written in \(region)" }
+        let record = setting.record(of: application)
+        if names.secondary.values(of: record) != [setting.address(of: region)] {
+            return "DNS of \(application) says \(names.secondary.values(of: record)), not \(region)"
+        }
+        guard let token = names.primary.token(beside: record.name) else { return "\(application) has no DNS token" }
+        guard DNSToken(token)?.application == application else { return "DNS of \(application) has the token \(token)" }
+        let open = openExecutions(of: application).filter { $0.kind != .drill }.map(\.id)
+        return open.isEmpty ? nil : "\(open) of \(application) is open"
+    }
+}
