@@ -91,22 +91,11 @@ struct OperatorTests {
         Issue.record("it was never asked")
     }
 
-    @Test func theFirstControllerThatCanBeReachedIsAsked() async throws {
-        try await TestServer.run(in: cluster) { test in
-            let addresses = [1, test.server.port].map { NetworkAddress(host: "127.0.0.1", port: $0) }
-            let client = try client()
-            async let reply = client.ask(Array("{}".utf8), atFirstOf: addresses)
-            let request = try await eventually("the request") { test.request }
-            test.server.answer(request.id, with: Array("[]".utf8))
-            #expect(try await reply.body == Array("[]".utf8))
-        }
-    }
-
-    @Test func errorNamesTheReasonForEachUnreachableController() async throws {
-        let addresses = [1, 2].map { NetworkAddress(host: "127.0.0.1", port: $0) }
-        let error = await #expect(throws: PortError.self) { try await client().ask([], atFirstOf: addresses) }
+    @Test func errorNamesTheControllerThatCannotBeReached() async throws {
+        let address = NetworkAddress(host: "127.0.0.1", port: 1)
+        let error = await #expect(throws: PortError.self) { try await client().ask([], at: address) }
         #expect(error?.code == .unavailable)
-        #expect(error?.message.contains("127.0.0.1:1") == true && error?.message.contains("127.0.0.1:2") == true)
+        #expect(error?.message.contains("127.0.0.1:1") == true)
     }
 
     @Test func withoutAnAnswerTheOutcomeIsUnknown() async throws {

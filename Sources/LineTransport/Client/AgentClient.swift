@@ -1,3 +1,4 @@
+import DNS
 import Domain
 import Logging
 import NIOCore
@@ -92,4 +93,76 @@ package final class AgentClient: ControllerLink {
         }
         parts.inbox.finish()
     }
+
+    /// The addresses of the controllers, and the limits of the connections to them.
+    package struct Configuration: Sendable {
+        /// The cluster to which the controllers' certificates must belong.
+        package var cluster: String
+        /// One address of each controller.
+        package var controllers: [NetworkAddress]
+        /// Looks up the names of the controllers.
+        package var resolver = HostResolver.shared
+        /// Far beyond the five seconds after which the system asks the next name server. The connection has its own time after that.
+        package var lookUpTimeout = Duration.seconds(30)
+        package var connectTimeout = Duration.seconds(5)
+        package var handshakeTimeout = Duration.seconds(10)
+        /// A controller answers every report. If one sends nothing for this long, the agent disconnects and connects
+        /// again.
+        package var controllerSilence = Duration.seconds(15)
+        package var shortestBackoff = Duration.milliseconds(200)
+        package var longestBackoff = AgentHello.longestReturn
+        /// Bytes that may wait for a controller that does not read. Beyond that, messages wait instead.
+        package var mostUnsentBytes = 256 << 10
+        /// Events that may wait for the reader, in total and from one controller.
+        package var mostWaitingEvents = 1024
+
+        package init(cluster: String, controllers: [NetworkAddress]) {
+            self.cluster = cluster
+            self.controllers = controllers
+        }
+    }
+}
+
+/// What the connections to all controllers share.
+struct ClientParts: Sendable {
+    let configuration: AgentClient.Configuration
+    let tls: ReloadableTLS
+    let clock: any TimeSource
+    let logger: Logger
+    let introduction: Introduction
+    let inbox: Inbox<ControllerLinkEvent>
+    let directory: ControllerDirectory
+}
+
+/// The agent's first message on each connection.
+final class Introduction: Sendable {
+    private let state: Mutex<AgentHello>
+
+    init(_ hello: AgentHello) { state = Mutex(hello) }
+
+    var hello: AgentHello { state.withLock { $0 } }
+    func change(to newer: AgentHello) { state.withLock { $0 = newer } }
+}
+
+/// The connector of each connected controller.
+final class ControllerDirectory: Sendable {
+    private let connectors = Mutex<[ControllerID: Int]>([:])
+
+    /// Registers a connection. Returns whether it is the only one to that controller: two addresses of the same
+    /// controller would replace each other for ever.
+    func enter(_ controller: ControllerID, by connector: Int) -> Bool {
+        connectors.withLock { connectors in
+            guard connectors[controller] == nil else { return false }
+            connectors[controller] = connector
+            return true
+        }
+    }
+
+    func leave(_ controller: ControllerID, by connector: Int) {
+        connectors.withLock { connectors in
+            if connectors[controller] == connector { connectors[controller] = nil }
+        }
+    }
+
+    func connector(of controller: ControllerID) -> Int? { connectors.withLock { $0[controller] } }
 }

@@ -25,7 +25,7 @@ final class ControllerConnection: ChannelInboundHandler {
     private var isWanted = false
     private var lastSign = NIODeadline.now()
     private var silenceTimer: Scheduled<Void>?
-    var expiryTimer: Scheduled<Void>?
+    private var expiryTimer: Scheduled<Void>?
 
     init(connector: ControllerConnector, parts: ClientParts, frames: FrameHandler) {
         self.connector = connector
@@ -188,6 +188,20 @@ extension ControllerConnection {
     }
 }
 
+/// Disconnects from a controller whose certificate expires while the connection is open: a new connection would be
+/// refused too.
+extension ControllerConnection {
+    func watchForExpiry() {
+        guard let context, let certificate else { return }
+        let rest = certificate.notAfter - parts.clock.now.wall
+        guard rest >= .zero else { return leave(.expired(certificate)) }
+        let wait = CertificateWatch.wait(for: rest)
+        expiryTimer = context.eventLoop.assumeIsolated().scheduleTask(in: wait) { [weak self] in
+            self?.watchForExpiry()
+        }
+    }
+}
+
 extension ControllerID {
     /// Reads the controller's id from the peer's certificate.
     init(of completed: TLSHandshakeCompleted, cluster: String) throws(Refusal) {
@@ -197,4 +211,43 @@ extension ControllerID {
         }
         self = id
     }
+}
+
+/// Pending messages to one controller. Only the newest report is kept, and a hook's output is dropped first.
+struct AgentOutbox {
+    private var messages: [AgentMessage] = []
+    private var report: AgentReport?
+    /// Closed while there is no connection: nothing waits for a controller that is not connected.
+    private(set) var isOpen = false
+
+    /// Returns whether it was taken.
+    mutating func add(_ message: AgentMessage) -> Bool {
+        guard isOpen else { return false }
+        switch message {
+        case .report(let newer): report = newer
+        case .hookOutput, .hookStatus, .hello, .bye:
+            if messages.count >= Self.mostMessages { makeRoom() }
+            messages.append(message)
+        }
+        return true
+    }
+
+    mutating func open() { isOpen = true }
+
+    mutating func close() { self = AgentOutbox() }
+
+    /// The next message: results of hooks go before the report that follows them.
+    mutating func next() -> AgentMessage? {
+        if !messages.isEmpty { return messages.removeFirst() }
+        defer { report = nil }
+        return report.map { .report($0) }
+    }
+
+    private mutating func makeRoom() {
+        let output = messages.firstIndex { if case .hookOutput = $0 { true } else { false } }
+        messages.remove(at: output ?? 0)
+    }
+
+    /// Some seconds of a hook that prints much.
+    private static let mostMessages = 256
 }

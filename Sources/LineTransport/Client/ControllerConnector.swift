@@ -166,3 +166,53 @@ extension ControllerConnector {
         eventLoop.scheduleTask(in: TimeAmount(wait)) { self.connect() }
     }
 }
+
+/// The wait before the next attempt to connect. It doubles after each failure, with jitter, so that agents that lost a
+/// controller together do not all come back at once (failure F10).
+struct Backoff {
+    let shortest: Duration
+    let longest: Duration
+    private var failures = 0
+
+    init(shortest: Duration, longest: Duration) {
+        self.shortest = shortest
+        self.longest = longest
+    }
+
+    /// After a sign that the connection works.
+    mutating func reset() { failures = 0 }
+
+    /// After a sign that reconnecting quickly would do harm.
+    mutating func exhaust() { failures = Self.mostDoublings }
+
+    /// The next wait: between half of the full one and all of it.
+    mutating func next(using random: inout some RandomNumberGenerator) -> Duration {
+        let full = min(longest, shortest * (1 << failures))
+        failures = min(failures + 1, Self.mostDoublings)
+        let milliseconds = full.wholeMilliseconds
+        return .milliseconds(Int64.random(in: milliseconds / 2...max(1, milliseconds), using: &random))
+    }
+
+    /// A thousand times the shortest wait is longer than any useful maximum.
+    private static let mostDoublings = 10
+}
+
+/// A source of random numbers that several event loops share.
+final class SharedDice: Sendable {
+    private let draw: @Sendable () -> UInt64
+
+    init(_ generator: some RandomNumberGenerator & Sendable) {
+        let state = Mutex(generator)
+        draw = { state.withLock { $0.next() } }
+    }
+
+    func wait(of backoff: inout Backoff) -> Duration {
+        var random = Draw(draw: draw)
+        return backoff.next(using: &random)
+    }
+
+    private struct Draw: RandomNumberGenerator {
+        let draw: @Sendable () -> UInt64
+        func next() -> UInt64 { draw() }
+    }
+}

@@ -1,9 +1,11 @@
+import AgentProtocol
 import Domain
 import Glibc
 import Logging
 import NIOCore
 import Ports
 import Synchronization
+import TLS
 
 /// The connections of one event loop. Other threads post orders, which are carried out in batches: many messages need
 /// only one wake-up, and one flush for each connection.
@@ -97,4 +99,15 @@ extension ConnectionLoop {
         case .resumeReading: for connection in connections.values { connection.resumeReading() }
         }
     }
+}
+
+/// Orders of other threads to the connections of an event loop.
+enum LoopOrder: Sendable {
+    case send(ControllerMessage, ConnectionID)
+    case answer(OperatorRequest.ID, ChunkSequence)
+    case close(ConnectionID, Refusal)
+    /// Closes the connections whose certificates the context revokes.
+    case closeRevoked(TLSContext)
+    case closeAll(Refusal)
+    case resumeReading
 }

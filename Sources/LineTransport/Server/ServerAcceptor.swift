@@ -1,7 +1,9 @@
 import Domain
+import Logging
 import NIOCore
 import NIOPosix
 import Ports
+import Synchronization
 import TLS
 
 /// Accepts connections and sets up their pipelines.
@@ -51,4 +53,96 @@ final class ServerAcceptor: Sendable {
         let connection = ServerConnection(id: id, server: parts, loop: loop, frames: frames)
         try channel.pipeline.syncOperations.addHandlers([tls, frames, connection])
     }
+}
+
+/// Sockets that are not authenticated yet, and the number of those that are.
+///
+/// Anyone can open a socket, so these do not count towards the limit of connections: otherwise strangers could lock
+/// agents out. When there are too many, the one that has waited longest is closed: an honest peer needs only a few
+/// round trips.
+final class WaitingRoom: Sendable {
+    private struct State {
+        var waiting: [ConnectionID: any Channel] = [:]
+        var admitted: Set<ConnectionID> = []
+    }
+
+    private let mostWaiting: Int
+    private let mostAdmitted: Int
+    private let state = Mutex(State())
+
+    init(_ configuration: AgentServer.Configuration) {
+        mostWaiting = configuration.mostHandshakes
+        mostAdmitted = configuration.mostConnections
+    }
+
+    /// Adds a socket. Returns the one that must be closed in return.
+    func enter(_ id: ConnectionID, _ channel: any Channel) -> (any Channel)? {
+        state.withLock { state in
+            state.waiting[id] = channel
+            guard state.waiting.count > mostWaiting, let oldest = state.waiting.keys.min() else { return nil }
+            return state.waiting.removeValue(forKey: oldest)
+        }
+    }
+
+    /// The peer has shown a valid certificate. Returns whether there is room for it.
+    func admit(_ id: ConnectionID) -> Bool {
+        state.withLock { state in
+            state.waiting[id] = nil
+            guard state.admitted.count < mostAdmitted else { return false }
+            state.admitted.insert(id)
+            return true
+        }
+    }
+
+    func leave(_ id: ConnectionID) {
+        state.withLock { state in
+            state.waiting[id] = nil
+            state.admitted.remove(id)
+        }
+    }
+}
+
+/// Logs refused peers, but each peer and reason only once in a while: a host with a wrong certificate tries again every
+/// few seconds, and a scanner as often as it likes.
+final class RejectedConnections: Sendable {
+    private struct Knock: Hashable {
+        let address: String
+        let peer: String?
+        let reason: String
+    }
+
+    private struct Count {
+        var since: NIODeadline
+        var unsaid = 0
+    }
+
+    private let logger: Logger
+    private let counts = Mutex<[Knock: Count]>([:])
+
+    init(_ logger: Logger) { self.logger = logger }
+
+    /// Registers a refused peer. Its identity comes from its certificate, if that is valid.
+    func note(address: String, peer: String? = nil, reason: String, at now: NIODeadline = .now()) {
+        let knock = Knock(address: address, peer: peer, reason: reason)
+        let unsaid: Int? = counts.withLock { counts in
+            if let known = counts[knock], now < known.since + Self.pause {
+                counts[knock]?.unsaid += 1
+                return nil
+            }
+            if counts.count >= Self.mostKnocks { counts = counts.filter { now < $0.value.since + Self.pause } }
+            // With many addresses, there are more peers than can be remembered. Then nothing more is logged for a
+            // while.
+            guard counts.count < Self.mostKnocks else { return nil }
+            defer { counts[knock] = Count(since: now) }
+            return counts[knock]?.unsaid ?? 0
+        }
+        guard let unsaid else { return }
+        var metadata: Logger.Metadata = ["address": "\(address)", "reason": "\(reason)"]
+        if let peer { metadata["peer"] = "\(peer)" }
+        if unsaid > 0 { metadata["times_unsaid"] = "\(unsaid)" }
+        logger.warning("a peer was not let in", metadata: metadata)
+    }
+
+    private static let pause = TimeAmount.minutes(10)
+    private static let mostKnocks = 1024
 }

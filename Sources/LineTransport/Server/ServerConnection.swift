@@ -31,17 +31,17 @@ final class ServerConnection: ChannelInboundHandler {
     let loop: ConnectionLoop
     let frames: FrameHandler
     var phase = Phase.unknown
-    var exchange = OperatorExchange()
-    var certificate: Certificate?
+    private var exchange = OperatorExchange()
+    private var certificate: Certificate?
     var context: ChannelHandlerContext?
     /// Why the connection ends; the first reason counts.
-    var endReason: String?
+    private var endReason: String?
     /// When the peer last showed a sign of life.
-    var lastSign = NIODeadline.now()
+    private var lastSign = NIODeadline.now()
     /// Whether the rest of an answer waits for its next turn on the event loop.
-    var isSendingLater = false
-    var silenceTimer: Scheduled<Void>?
-    var expiryTimer: Scheduled<Void>?
+    private var isSendingLater = false
+    private var silenceTimer: Scheduled<Void>?
+    private var expiryTimer: Scheduled<Void>?
 
     init(id: ConnectionID, server: ServerParts, loop: ConnectionLoop, frames: FrameHandler) {
         self.id = id
@@ -109,6 +109,324 @@ final class ServerConnection: ChannelInboundHandler {
     }
 }
 
+/// Checks an agent's messages: first a hello, then messages of the process that sent it.
+extension ServerConnection {
+    private func receiveFirst(_ frame: ProtocolFrame, from peer: AgentPeer) throws(Refusal) {
+        guard case .hello(let hello)? = try message(in: frame) else {
+            throw Refusal(.outOfOrder, "the first frame of an agent's connection must be hello")
+        }
+        do throws(Refusal) {
+            try server.hub.enter(peer)
+        } catch {
+            end(with: error)
+            return
+        }
+        phase = .agent(peer, hello.process)
+        watchForSilence()
+        deliver(.hello(hello), from: peer)
+        tellIfCertificateEndsSoon()
+    }
+
+    private func receive(_ frame: ProtocolFrame, from peer: AgentPeer, _ process: ProcessNumber) throws(Refusal) {
+        guard let message = try message(in: frame) else { return }
+        if let named = message.process, named != process {
+            throw Refusal(
+                .outOfOrder,
+                "the message is of process \(named), but process \(process) has said hello; reconnect"
+            )
+        }
+        deliver(message, from: peer)
+    }
+
+    /// `nil` for an error, which is never answered.
+    private func message(in frame: ProtocolFrame) throws(Refusal) -> AgentMessage? {
+        switch frame {
+        case .agent(let message): return message
+        case .controller(.refusal(let refusal)):
+            logPeersRefusal(refusal)
+            return nil
+        case .controller: throw Refusal(.wrongIdentity, "only controllers may send this frame, but an agent sent it")
+        case .chunk: throw Refusal(.wrongIdentity, "only operators may send chunks, but an agent sent one")
+        }
+    }
+
+    private func deliver(_ message: AgentMessage, from peer: AgentPeer) {
+        switch server.hub.deliver(message, from: peer, at: server.clock.now.instant) {
+        case .delivered(let mayReadOn): if !mayReadOn { frames.pause() }
+        case .refused(let refusal): refuse(refusal)
+        case .replaced: return
+        }
+    }
+
+    private func logPeersRefusal(_ refusal: Refusal) {
+        server.logger.warning(
+            "a peer refused what it was sent",
+            metadata: metadata(["code": "\(refusal.code.rawValue)", "message": "\(refusal.message)"])
+        )
+    }
+}
+
+/// Checks an operator's messages: requests in chunks. Answers are sent as fast as the operator reads them.
+extension ServerConnection {
+    private func receive(_ frame: ProtocolFrame, from name: OperatorName) throws(Refusal) {
+        switch frame {
+        case .chunk(let chunk): receive(chunk, from: name)
+        case .controller(.refusal(let refusal)): logPeersRefusal(refusal)
+        case .agent, .controller: throw Refusal(.wrongIdentity, "an operator may send chunks only")
+        }
+    }
+
+    private func receive(_ chunk: Chunk, from name: OperatorName) {
+        do throws(Refusal) {
+            guard let body = try exchange.receive(chunk) else { return }
+            let request = OperatorRequest(
+                id: OperatorRequest.ID(connection: id, number: chunk.request),
+                from: name,
+                body: body,
+                at: server.clock.now.instant
+            )
+            if !server.hub.deliver(request, on: loop) { frames.pause() }
+        } catch {
+            end(with: error)
+        }
+    }
+
+    func answer(_ request: UInt64, with chunks: ChunkSequence) {
+        exchange.answer(request, with: chunks)
+        sendAnswers()
+    }
+
+    func channelWritabilityChanged(context: ChannelHandlerContext) {
+        if context.channel.isWritable { sendAnswers() }
+        context.fireChannelWritabilityChanged()
+    }
+
+    /// Sends a few chunks at a time, so that acks to agents on the same event loop do not wait for a long answer.
+    private func sendAnswers() {
+        guard let context else { return }
+        var rest = Self.mostChunksAtOnce
+        while context.channel.isWritable, exchange.isAnswering {
+            guard rest > 0 else { return sendMoreAnswersLater(context) }
+            rest -= 1
+            guard let chunk = exchange.nextChunk() else { return }
+            lastSign = .now()
+            // Data that are not flushed count as unsent too.
+            context.writeAndFlush(wrapOutboundOut(.chunk(chunk)), promise: nil)
+        }
+    }
+
+    private func sendMoreAnswersLater(_ context: ChannelHandlerContext) {
+        guard !isSendingLater else { return }
+        isSendingLater = true
+        context.eventLoop.assumeIsolated().execute { [weak self] in
+            self?.isSendingLater = false
+            self?.sendAnswers()
+        }
+    }
+
+    private static let mostChunksAtOnce = 4
+}
+
+/// Passes on what people have to see to about certificates: only the server of a refused peer knows who it was.
+extension ServerConnection {
+    func tell(_ trouble: CertificateTrouble, of uris: [String]) {
+        guard let peer = try? PeerIdentity(uris: uris, cluster: server.configuration.cluster) else { return }
+        server.hub.tell(of: peer, trouble, from: id, on: loop, at: server.clock.now.instant)
+    }
+
+    func tell(_ trouble: CertificateTrouble) {
+        if let certificate { tell(trouble, of: certificate.uris) }
+    }
+
+    /// To be called once the peer is announced: with a new certificate, the trouble of the old one is over. This server's own
+    /// certificate is looked at on the way.
+    private func tellIfCertificateEndsSoon() {
+        for shown in [certificate, server.tls.current.certificate].compactMap({ $0 })
+        where shown.notAfter - server.clock.now.wall < Self.soon {
+            tell(.endsSoon(shown.notAfter), of: shown.uris)
+        }
+    }
+
+    private static let soon = Duration.seconds(30 * 86_400)
+}
+
+/// Disconnects a peer whose certificate expires while the connection is open: a new connection would be refused too.
+extension ServerConnection {
+    func watchForExpiry() {
+        expiryTimer?.cancel()
+        if case .ended = phase { return }
+        guard let context, let certificate else { return }
+        let rest = certificate.notAfter - server.clock.now.wall
+        guard rest >= .zero else {
+            end(with: .expired(certificate))
+            return tell(.expired(certificate.notAfter))
+        }
+        switch phase {
+        case .agent, .operator: tellIfCertificateEndsSoon()
+        case .unknown, .agentWithoutHello, .ended: break
+        }
+        let wait = CertificateWatch.wait(for: rest)
+        expiryTimer = context.eventLoop.assumeIsolated().scheduleTask(in: wait) { [weak self] in
+            self?.watchForExpiry()
+        }
+    }
+}
+
+/// Disconnects peers that are silent for too long.
+extension ServerConnection {
+    /// Checks again at the earliest time at which the limit could be reached.
+    private func watchForSilence() {
+        silenceTimer?.cancel()
+        guard let context, let limit = silenceLimit else { return }
+        silenceTimer = context.eventLoop.assumeIsolated().scheduleTask(deadline: lastSign + limit) { [weak self] in
+            self?.judgeSilence()
+        }
+    }
+
+    private func judgeSilence() {
+        guard let limit = silenceLimit else { return }
+        // An operator that waits for an answer sends nothing.
+        if exchange.isWaiting { lastSign = .now() }
+        guard lastSign + limit <= .now() else { return watchForSilence() }
+        cutOff("\(silenceText) for \(limit.nanoseconds / 1_000_000) ms")
+    }
+
+    private var silenceLimit: TimeAmount? {
+        switch phase {
+        case .unknown, .ended: nil
+        case .agentWithoutHello: TimeAmount(server.configuration.helloTimeout)
+        case .agent: TimeAmount(server.configuration.agentSilence)
+        case .operator: TimeAmount(server.configuration.operatorSilence)
+        }
+    }
+
+    private var silenceText: String {
+        switch phase {
+        case .unknown, .ended, .agent: "the peer sent nothing"
+        case .agentWithoutHello: "the agent did not say hello"
+        case .operator: exchange.isAnswering ? "the operator did not read the answer" : "the operator asked nothing"
+        }
+    }
+}
+
+/// Writing, refusing, and everything that ends a connection.
+extension ServerConnection {
+    func write(_ message: ControllerMessage) {
+        guard case .agent = phase else { return }
+        context?.write(wrapOutboundOut(.controller(message)), promise: nil)
+        // A large batch must not accumulate unchecked.
+        if context?.channel.isWritable == false { flush() }
+    }
+
+    /// Sends written data, and disconnects a peer that does not read.
+    func flush() {
+        context?.flush()
+        guard let context, !context.channel.isWritable else { return }
+        cutOff("more than \(server.configuration.mostUnsentBytes) bytes wait for the peer, which does not read")
+    }
+
+    func resumeReading() { frames.resume() }
+
+    /// Answers an invalid frame. The connection goes on.
+    private func refuse(_ refusal: Refusal) {
+        log("a frame was refused", refusal)
+        context?.write(wrapOutboundOut(.controller(.refusal(refusal))), promise: nil)
+        flush()
+    }
+
+    /// Tells the peer the reason, and closes.
+    ///
+    /// An operator with an open request gets no reason: a refusal would mean that nothing was done.
+    func end(with refusal: Refusal) {
+        if case .ended = phase { return }
+        leave(reason: refusal.message)
+        if !exchange.hasOpenRequests {
+            context?.writeAndFlush(wrapOutboundOut(.controller(.refusal(refusal))), promise: nil)
+        }
+        context?.close(promise: nil)
+    }
+
+    private func cutOff(_ reason: String) {
+        end(with: Refusal(.tooSlow, reason))
+    }
+
+    func closeIfRevoked(by tls: TLSContext) {
+        guard let certificate, tls.isRevoked(certificate) else { return }
+        end(with: .revoked)
+        tell(.revoked)
+    }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        switch error {
+        case let fault as FrameFault: refused(fault)
+        case let refusal as Refusal: log("a message cannot be sent", refusal)
+        case let error as TLSError:
+            endReason = endReason ?? error.message
+            if let refused = error.refused { tell(refused.trouble, of: refused.uris) }
+        case let error:
+            endReason = endReason ?? "\(NetworkFailure(error))"
+            context.close(promise: nil)
+        }
+    }
+
+    /// The answer was sent and, where necessary, the connection is being closed.
+    private func refused(_ fault: FrameFault) {
+        log("a line was refused", fault.refusal)
+        if fault.endsConnection { leave(reason: fault.refusal.message) } else { flush() }
+    }
+
+    func channelInactive(context: ChannelHandlerContext) {
+        leave(reason: "the peer closed the connection")
+        silenceTimer?.cancel()
+        expiryTimer?.cancel()
+        loop.remove(id)
+        context.fireChannelInactive()
+    }
+
+    /// Announces the end once, with the first reason.
+    private func leave(reason: String) {
+        let reason = endReason ?? reason
+        endReason = reason
+        switch phase {
+        case .unknown:
+            phase = .ended
+            return noteStranger(reason)
+        case .agentWithoutHello: break
+        case .agent(let peer, _): server.hub.leave(peer, reason: reason)
+        case .operator(let name): server.hub.leave(name, id, on: loop, reason: reason)
+        case .ended: return
+        }
+        server.logger.info("a connection ended", metadata: metadata(["reason": "\(reason)"]))
+        phase = .ended
+    }
+
+    /// As people know it: a server that listens on IPv6 too sees `192.0.2.10` as `::ffff:192.0.2.10`.
+    private var peerHost: String? {
+        guard let host = context?.remoteAddress?.ipAddress else { return nil }
+        return host.utf8.contains(UInt8(ascii: ".")) ? String(host.trimmingPrefix("::ffff:")) : host
+    }
+
+    private func noteStranger(_ reason: String) {
+        let address = peerHost ?? "unknown"
+        server.strangers.note(address: address, peer: certificate?.uris.first, reason: reason)
+    }
+
+    private func log(_ text: Logger.Message, _ refusal: Refusal) {
+        let details: Logger.Metadata = ["code": "\(refusal.code.rawValue)", "message": "\(refusal.message)"]
+        server.logger.warning(text, metadata: metadata(details))
+    }
+
+    private func metadata(_ details: Logger.Metadata) -> Logger.Metadata {
+        var all = details
+        all["connection"] = "\(id)"
+        if let uri = certificate?.uris.first { all["peer"] = "\(uri)" }
+        if let host = peerHost, let port = context?.remoteAddress?.port {
+            all["address"] = "\(NetworkAddress(host: host, port: port))"
+        }
+        return all
+    }
+}
+
 extension PeerIdentity {
     /// Reads a peer's identity from the URIs of its certificate.
     ///
@@ -131,5 +449,17 @@ extension Refusal {
 
     static func expired(_ certificate: Certificate) -> Refusal {
         Refusal(.wrongIdentity, "the certificate ended at \(certificate.notAfter); issue a new one")
+    }
+}
+
+extension AgentMessage {
+    /// The process that sent the message, as the message says.
+    fileprivate var process: ProcessNumber? {
+        switch self {
+        case .hello(let hello): hello.process
+        case .report(let report): report.process
+        case .bye(let farewell): farewell.process
+        case .hookOutput, .hookStatus: nil
+        }
     }
 }
