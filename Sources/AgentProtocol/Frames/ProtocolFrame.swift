@@ -6,4 +6,56 @@ package enum ProtocolFrame: Hashable, Sendable {
     /// Sent by controllers; a refusal may also come from an agent or an operator.
     case controller(ControllerMessage)
     case chunk(Chunk)
+
+    /// A shorter frame in place of one whose line is too long; `nil` where nothing can be left out.
+    var shortened: ProtocolFrame? {
+        switch self {
+        case .agent(.report(let report)): .agent(.report(report.shortened))
+        case .agent(.hookOutput(let output)): .agent(.hookOutput(output.shortened))
+        case .agent(.hookStatus(let status)): status.shortened.map { .agent(.hookStatus($0)) }
+        case .agent(.hello(let hello)): .agent(.hello(hello.shortened))
+        case .agent(.bye), .controller, .chunk: nil
+        }
+    }
+}
+
+extension AgentHello {
+    /// Without the ports of its fences, which only help with advice.
+    fileprivate var shortened: AgentHello {
+        var hello = self
+        for index in hello.fences.indices {
+            (hello.fences[index].ports, hello.fences[index].addresses, hello.fences[index].hasStandbys) = (
+                nil, nil, nil
+            )
+        }
+        return hello
+    }
+}
+
+extension AgentReport {
+    /// Without figures, and with short summaries. Everything that decisions need is still there.
+    fileprivate var shortened: AgentReport {
+        var report = self
+        for index in report.checks.indices {
+            report.checks[index].latest.figures = [:]
+            report.checks[index].latest.summary = report.checks[index].latest.summary.oneLine(atMost: 64)
+        }
+        return report
+    }
+}
+
+extension HookOutput {
+    fileprivate var shortened: HookOutput {
+        HookOutput(key: key, text: text.cut(toBytes: ProtocolLimits.longestOutput))
+    }
+}
+
+extension HookStatus {
+    /// What it printed goes first. Later steps use the outputs, so these are never cut: the step fails instead and says why.
+    fileprivate var shortened: HookStatus? {
+        guard printed.isEmpty else { return HookStatus(key: key, state: state) }
+        guard case .succeeded = state else { return nil }
+        let summary = "the hook succeeded, but its outputs are too long for one line of the agent protocol"
+        return HookStatus(key: key, state: .failed(exitCode: 0, summary: summary))
+    }
 }

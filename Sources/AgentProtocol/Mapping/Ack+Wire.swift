@@ -92,7 +92,7 @@ extension WireControllerSet: WireReadable {
     func read() throws(FieldFault) -> ControllerSetDescription {
         let names: [ControllerID] = try Field.names(members, "members", atMost: ProtocolLimits.mostControllers)
         guard !names.isEmpty, names == names.sorted() else {
-            throw FieldFault("members", "must be sorted, and at least one")
+            throw FieldFault("members", "must have at least one name, in ascending order")
         }
         let old: [ControllerID] = try Field.names(outgoing, "outgoing", atMost: ProtocolLimits.mostControllers)
         guard old == old.sorted() else { throw FieldFault("outgoing", "must be sorted") }
