@@ -1,5 +1,6 @@
 import COpenSSL
 import Domain
+import Glibc
 
 /// What a certificate says (X.509, RFC 5280), as plain values.
 package struct Certificate: Hashable, Sendable {
@@ -61,5 +62,90 @@ package struct Certificate: Hashable, Sendable {
         validity = Validity(notBefore: notBefore, notAfter: notAfter)
         isAuthority = X509_check_ca(certificate) == 1
         self.fingerprint = fingerprint
+    }
+}
+
+/// The number by which an authority knows one of its certificates, and by which it revokes it.
+package struct CertificateSerial: Hashable, Comparable, Sendable, CustomStringConvertible {
+    /// The number, big end first, without leading zeros.
+    let bytes: [UInt8]
+
+    init(bytes: some Sequence<UInt8>) { self.bytes = Array(bytes.drop { $0 == 0 }) }
+
+    /// A new random number of 128 bits.
+    ///
+    /// - Throws: ``CryptographyError`` when the system has no randomness.
+    package static func random() throws(CryptographyError) -> CertificateSerial {
+        LibCrypto.start()
+        var bytes = [UInt8](repeating: 0, count: 16)
+        guard RAND_bytes(&bytes, Int32(bytes.count)) == 1 else { throw .library("no random numbers") }
+        return CertificateSerial(bytes: bytes)
+    }
+
+    /// Reads 1 to 40 hexadecimal digits of either case, with or without colons; `nil` for anything else.
+    package init?(hex: some StringProtocol) {
+        let digits = String(hex.filter { $0 != ":" })
+        let even = digits.count.isMultiple(of: 2) ? digits : "0" + digits
+        guard (1...40).contains(digits.count), let bytes = Hex.decode(even) else { return nil }
+        self.init(bytes: bytes)
+    }
+
+    init(_ number: UnsafePointer<ASN1_INTEGER>) {
+        let count = Int(ASN1_STRING_length(number))
+        self.init(bytes: UnsafeBufferPointer(start: ASN1_STRING_get0_data(number), count: count))
+    }
+
+    /// Writes the number into an ASN.1 integer.
+    func write(to number: UnsafeMutablePointer<ASN1_INTEGER>) -> Bool {
+        guard let big = BN_bin2bn(bytes, Int32(bytes.count), nil) else { return false }
+        defer { BN_free(big) }
+        return BN_to_ASN1_INTEGER(big, number) != nil
+    }
+
+    /// Hexadecimal digits in upper case, two for each byte, as `openssl x509 -serial` prints them.
+    package var hex: String { bytes.isEmpty ? "00" : Hex.encode(bytes).uppercased() }
+    package var description: String { hex }
+
+    package static func < (left: CertificateSerial, right: CertificateSerial) -> Bool {
+        (left.bytes.count, left.hex) < (right.bytes.count, right.hex)
+    }
+}
+
+/// The time in which a certificate is valid, both ends included; whole seconds.
+package struct Validity: Hashable, Sendable {
+    package let notBefore: Timestamp
+    package let notAfter: Timestamp
+
+    package init(notBefore: Timestamp, notAfter: Timestamp) {
+        self.notBefore = notBefore
+        self.notAfter = notAfter
+    }
+
+    /// Both ends as seconds since 1970.
+    package init(notBefore: Int64, notAfter: Int64) {
+        self.init(notBefore: Timestamp(seconds: notBefore), notAfter: Timestamp(seconds: notAfter))
+    }
+
+    package func contains(_ time: Timestamp) -> Bool { notBefore <= time && time <= notAfter }
+}
+
+extension Timestamp {
+    init(seconds: Int64) { self.init(milliseconds: seconds * 1000) }
+
+    /// Whole seconds since 1970, rounded down.
+    private var seconds: Int { Int((Double(milliseconds) / 1000).rounded(.down)) }
+
+    /// Reads a time of a certificate or a list; `nil` when there is none or it is damaged.
+    init?(_ time: UnsafePointer<ASN1_TIME>?) {
+        var fields = tm()
+        guard let time, ASN1_TIME_to_tm(time, &fields) == 1 else { return nil }
+        self.init(seconds: Int64(timegm(&fields)))
+    }
+
+    /// Lends the time to libcrypto, which copies it; `false` when it cannot be written.
+    func withASN1(_ body: (UnsafeMutablePointer<ASN1_TIME>) -> Int32) -> Bool {
+        guard let time = ASN1_TIME_set(nil, seconds) else { return false }
+        defer { ASN1_STRING_free(time) }
+        return body(time) == 1
     }
 }

@@ -1,0 +1,87 @@
+import COpenSSL
+
+/// Bytes as hexadecimal text.
+package enum Hex {
+    private static let digits = Array("0123456789abcdef".utf8)
+
+    /// The bytes in lower case, two digits each.
+    package static func encode(_ bytes: some Sequence<UInt8>) -> String {
+        String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+    }
+
+    /// The bytes of an even number of digits of either case; `nil` for anything else.
+    package static func decode(_ text: some StringProtocol) -> [UInt8]? {
+        let nibbles = text.utf8.compactMap(nibble)
+        guard nibbles.count == text.utf8.count, nibbles.count.isMultiple(of: 2) else { return nil }
+        return stride(from: 0, to: nibbles.count, by: 2).map { nibbles[$0] << 4 | nibbles[$0 + 1] }
+    }
+
+    private static func nibble(_ character: UInt8) -> UInt8? {
+        switch character {
+        case UInt8(ascii: "0")...UInt8(ascii: "9"): character - UInt8(ascii: "0")
+        case UInt8(ascii: "a")...UInt8(ascii: "f"): character - UInt8(ascii: "a") + 10
+        case UInt8(ascii: "A")...UInt8(ascii: "F"): character - UInt8(ascii: "A") + 10
+        default: nil
+        }
+    }
+}
+
+/// Bytes as base64 text with padding (RFC 4648, section 4).
+package enum Base64 {
+    /// The bytes as one line.
+    package static func encode(_ bytes: [UInt8]) -> String {
+        // EVP_EncodeBlock ends its text with a NUL.
+        let count = (bytes.count + 2) / 3 * 4
+        let text = [UInt8](unsafeUninitializedCapacity: count + 1) { buffer, written in
+            written = Int(EVP_EncodeBlock(buffer.baseAddress, bytes, Int32(bytes.count)))
+        }
+        return String(decoding: text, as: UTF8.self)
+    }
+
+    /// The bytes of a text without white space; `nil` when it is not base64 with its full padding.
+    package static func decode(_ text: some StringProtocol) -> [UInt8]? {
+        let characters = Array(text.utf8)
+        guard !characters.isEmpty else { return [] }
+        let body = characters.prefix { $0 != UInt8(ascii: "=") }
+        let padding = characters.dropFirst(body.count)
+        guard characters.count.isMultiple(of: 4), padding.count <= 2, body.allSatisfy(isDigit),
+            padding.allSatisfy({ $0 == UInt8(ascii: "=") })
+        else { return nil }
+        let bytes = [UInt8](unsafeUninitializedCapacity: characters.count / 4 * 3) { buffer, written in
+            // It counts the padding as bytes of zero, and says -1 for what is not base64.
+            let decoded = Int(EVP_DecodeBlock(buffer.baseAddress, characters, Int32(characters.count)))
+            written = max(0, decoded - padding.count)
+        }
+        return bytes.isEmpty ? nil : bytes
+    }
+
+    private static func isDigit(_ character: UInt8) -> Bool {
+        switch character {
+        case UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "a")...UInt8(ascii: "z"),
+            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "+"), UInt8(ascii: "/"):
+            true
+        default: false
+        }
+    }
+}
+
+/// Text in URLs (RFC 3986, 2.1).
+package enum PercentEncoding {
+    /// `nil` if a `%` is not followed by two digits, or the result is not UTF-8.
+    package static func decode(_ text: some StringProtocol) -> String? {
+        var bytes: [UInt8] = []
+        var rest = text.utf8[...]
+        while let byte = rest.popFirst() {
+            if byte == UInt8(ascii: "%") {
+                guard rest.count > 1, let code = Hex.decode(String(decoding: rest.prefix(2), as: UTF8.self)) else {
+                    return nil
+                }
+                bytes += code
+                rest = rest.dropFirst(2)
+            } else {
+                bytes.append(byte)
+            }
+        }
+        return String(validating: bytes, as: UTF8.self)
+    }
+}
