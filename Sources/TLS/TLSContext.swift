@@ -1,6 +1,7 @@
 import COpenSSL
 import Cryptography
 import Domain
+import Synchronization
 
 /// The loaded and checked files of a ``TLSConfiguration``, for any number of connections.
 ///
@@ -136,6 +137,61 @@ package final class TLSContext: @unchecked Sendable {
             throw TLSError(.configuration, "a TLS client that trusts the system's authorities needs the server's name")
         case (.server, .file), (.server, .everyone), (.client, _):
             return
+        }
+    }
+}
+
+/// Holds the TLS context for new connections, which can be replaced.
+package final class ReloadableTLS: Sendable {
+    private let state: Mutex<TLSContext>
+
+    package init(_ context: TLSContext) { state = Mutex(context) }
+
+    /// The context for the next connection.
+    package var current: TLSContext { state.withLock { $0 } }
+
+    /// Reloads the files of the configuration. Open connections keep the old context. Their owner closes those whose
+    /// peer the new context ``TLSContext/isRevoked(_:)``.
+    ///
+    /// - Returns: the new context.
+    /// - Throws: ``TLSError`` that names the file; the old context then remains.
+    @discardableResult
+    package func reload() throws(TLSError) -> TLSContext { try reload(current.configuration) }
+
+    /// Loads another configuration, as ``reload()`` does.
+    ///
+    /// - Returns: the new context.
+    /// - Throws: ``TLSError`` that names the file; the old context then remains.
+    @discardableResult
+    package func reload(_ configuration: TLSConfiguration) throws(TLSError) -> TLSContext {
+        let context = try TLSContext(configuration)
+        state.withLock { $0 = context }
+        return context
+    }
+}
+
+/// A problem that does not stop TLS yet, but that people must fix.
+package enum TLSWarning: Hashable, Sendable, CustomStringConvertible {
+    /// One of this side's certificates expires soon, or has expired.
+    case certificateEnds(file: String, subject: String, at: Timestamp)
+    /// A revocation list is past its next update. What it revokes stays refused; later revocations are unknown.
+    case revocationListOverdue(file: String, issuer: String, since: Timestamp)
+    /// A revocation list comes from the future, so a clock is wrong. It applies all the same.
+    case revocationListEarly(file: String, issuer: String, until: Timestamp)
+    /// There are revocation lists, but none for this trusted authority: none of its certificates can be revoked.
+    case noRevocationList(file: String, issuer: String)
+
+    package var description: String {
+        switch self {
+        case .certificateEnds(let file, let subject, let time):
+            "the certificate of \(subject) in \(file) ends on \(time): issue a new one"
+                + (subject.hasPrefix("spiffe://") ? ", by holdfast pki issue with --renew" : "")
+        case .revocationListOverdue(let file, let issuer, let time):
+            "the revocation list of \(issuer) in \(file) was due for renewal on \(time): make a new one"
+        case .revocationListEarly(let file, let issuer, let time):
+            "the revocation list of \(issuer) in \(file) is not valid before \(time): check the clocks"
+        case .noRevocationList(let file, let issuer):
+            "\(file) has no revocation list of the trusted authority \(issuer): add one"
         }
     }
 }
