@@ -2,6 +2,7 @@ import Cryptography
 import DNS
 import Domain
 import HTTP
+import Host
 import Ports
 
 /// Checks the answers of web servers.
@@ -52,4 +53,77 @@ package final class NetworkWebProbe: WebProbe {
 
     /// A health page is short, so the rest of a longer one does not matter.
     private static let longestBody = 1 << 20
+}
+
+/// The findings of one probe, and the observation that results from them.
+struct ProbeRecord {
+    private let start = ContinuousClock.now
+    private var figures: [String: Double] = [:]
+
+    var elapsed: Duration { ContinuousClock.now - start }
+
+    mutating func note(_ connection: Dialer.Connection) {
+        figures["dns_ms"] = connection.lookUp?.inMilliseconds
+        figures["connect_ms"] = connection.connect.inMilliseconds
+    }
+
+    mutating func note(_ answer: WebAnswer) {
+        figures["tls_ms"] = answer.handshake?.inMilliseconds
+        figures["first_byte_ms"] = answer.firstByte?.inMilliseconds
+        figures["status"] = answer.status.map { Double($0) }
+        figures["body_bytes"] = answer.status == nil ? nil : Double(answer.body.count)
+        if let end = answer.certificateEnd {
+            figures["certificate_days_left"] = ((end - SystemTime().wall) / .seconds(86_400)).rounded(.down)
+        }
+    }
+
+    func observation(_ outcome: Observation.Outcome, _ summary: String) -> Observation {
+        var figures = figures
+        let took = elapsed
+        figures["total_ms"] = took.inMilliseconds
+        return Observation(outcome: outcome, summary: summary, took: took, figures: figures)
+    }
+
+    /// Compares the answer with the expected one.
+    func judge(_ answer: WebAnswer, by request: WebRequest) -> Observation {
+        if let trouble = answer.trouble(within: request.timeout) { return observation(of: trouble) }
+        guard let status = answer.status else { return observation(.failed, "no answer") }
+        let isExpected = request.statuses.isEmpty ? (200...299).contains(status) : request.statuses.contains(status)
+        guard isExpected else {
+            let leads = answer.header("location").map { ", which leads to \($0.prefix(200))" } ?? ""
+            return observation(.failed, "status \(status)\(leads); expected \(request.expectedStatuses)")
+        }
+        if let text = request.bodyContains, !answer.body.contains(text) {
+            let cut = answer.isCut ? " in its first MiB" : ""
+            return observation(.failed, "status \(status), but the body does not contain \"\(text)\"\(cut)")
+        }
+        if let least = request.certificateDaysLeft, let left = figures["certificate_days_left"], left < Double(least) {
+            // The certificate is valid until then, so leaving this server would gain nothing.
+            return observation(.passed, "").warning("the certificate ends in \(Int(left)) days: renew it")
+        }
+        return observation(.passed, "status \(status)")
+    }
+
+    /// A failure that says nothing about the server counts as not run.
+    func observation(of trouble: WebFailure) -> Observation {
+        observation(trouble.isOurs ? .notRun : .failed, trouble.message)
+    }
+}
+
+extension WebRequest {
+    fileprivate var expectedStatuses: String {
+        statuses.isEmpty ? "2xx" : statuses.map(String.init).joined(separator: " or ")
+    }
+}
+
+extension [UInt8] {
+    /// Whether the bytes contain those of the text.
+    func contains(_ text: String) -> Bool {
+        let wanted = Array(text.utf8)
+        guard let first = wanted.first else { return true }
+        guard count >= wanted.count else { return false }
+        return (0...(count - wanted.count)).contains { start in
+            self[start] == first && self[start..<(start + wanted.count)].elementsEqual(wanted)
+        }
+    }
 }
