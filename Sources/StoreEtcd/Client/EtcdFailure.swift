@@ -12,7 +12,6 @@ enum EtcdFailure: Error, Sendable {
     case tokenEnded(String)
     /// The answer is longer than is read. Only for what changes nothing.
     case tooLong
-    /// The lease has ended.
     case leaseEnded
     /// It was refused for good, or the whole cluster cannot do it now. Nothing was done.
     case refused(PortError)

@@ -1,5 +1,7 @@
+import Cryptography
 import Domain
 import Foundation
+import JournalFormat
 
 /// The keys of one cluster of controllers: everything below `/holdfast/CLUSTER/`.
 struct KeySpace: Sendable {
@@ -68,4 +70,170 @@ struct KeySpace: Sendable {
     }
 
     private static let journal = "journal/"
+}
+
+/// One part of the state, kept under one key: what a transaction names in its conditions.
+package enum Part: Hashable, Sendable, CustomStringConvertible {
+    /// The leader, its process and its term.
+    case leadership
+    /// Renewed by the leader all the time; it only shows that the leader is alive.
+    case beat
+    /// Position and hash of the last record.
+    case journalEnd
+    /// The controller set, the newest process and the place of every controller, the longest lease terms, what was handed over.
+    case controllers
+    /// The applied version of every plan, and what is frozen.
+    case plans
+    case application(ApplicationID)
+    /// Attached to the session of its controller, and gone with it.
+    case opinion(ControllerID)
+    /// How far a controller's own copy of the journal goes.
+    case copy(ControllerID)
+
+    /// The key, below that of the cluster.
+    package var key: String {
+        switch self {
+        case .leadership: "leadership"
+        case .beat: "beat"
+        case .journalEnd: "journal-end"
+        case .controllers: "controllers"
+        case .plans: "plans"
+        case .application(let id): Self.applications + id.rawValue
+        case .opinion(let id): Self.opinions + id.rawValue
+        case .copy(let id): Self.copies + id.rawValue
+        }
+    }
+
+    /// - Returns: `nil` for a record of the journal and for what a newer version keeps there.
+    package init?(key: some StringProtocol) {
+        switch String(key) {
+        case "leadership": self = .leadership
+        case "beat": self = .beat
+        case "journal-end": self = .journalEnd
+        case "controllers": self = .controllers
+        case "plans": self = .plans
+        case let key where key.hasPrefix(Self.applications):
+            self = .application(ApplicationID(key.dropFirst(Self.applications.count)))
+        case let key where key.hasPrefix(Self.opinions):
+            self = .opinion(ControllerID(key.dropFirst(Self.opinions.count)))
+        case let key where key.hasPrefix(Self.copies):
+            self = .copy(ControllerID(key.dropFirst(Self.copies.count)))
+        case _: return nil
+        }
+    }
+
+    package var description: String { key }
+
+    static let applications = "application/"
+    static let opinions = "opinion/"
+    static let copies = "copy/"
+
+    /// Whether it may go: the others never do.
+    var mayVanish: Bool {
+        switch self {
+        case .opinion: true
+        case .leadership, .beat, .journalEnd, .controllers, .plans, .application, .copy: false
+        }
+    }
+}
+
+/// The leader.
+struct StoredLeadership: Codable {
+    var term: Term
+    var leader: ControllerID?
+    var process: ProcessNumber?
+}
+
+/// A sign of life of the leader.
+struct StoredBeat: Codable {
+    var term: Term
+}
+
+struct StoredJournalEnd: Codable {
+    var position: JournalPosition
+    /// In hexadecimal digits.
+    var hash: String
+
+    init(_ chain: JournalChain) {
+        position = chain.position
+        hash = Hex.encode(chain.hash)
+    }
+
+    var chain: JournalChain? {
+        guard let bytes = Hex.decode(hash), bytes.count == JournalChain.empty.hash.count else { return nil }
+        return JournalChain(position: position, hash: bytes)
+    }
+}
+
+/// The controllers and what they may have granted.
+struct StoredControllers: Codable {
+    var set: ControllerSetDescription
+    /// The controllers whose grants under the outgoing set alone have ended; left out while there are none.
+    var oldGrantsEnded: [ControllerID]?
+    var processes: [ControllerID: ProcessNumber]
+    var places: [ControllerID: ControllerPlace]
+    var longestTTL: Int64
+    var longestFence: Int64
+    /// Left out while there is none.
+    var handOvers: [ControllerID: HandOver]?
+
+    private enum CodingKeys: String, CodingKey {
+        case set, processes, places
+        case oldGrantsEnded = "old_grants_ended"
+        case longestTTL = "longest_ttl_ms"
+        case longestFence = "longest_fence_ms"
+        case handOvers = "hand_overs"
+    }
+
+    /// Terms in whole milliseconds that are not less: a stored one may be longer than what was granted, never shorter.
+    init(_ state: CoordinationState) {
+        set = state.board.controllerSet
+        oldGrantsEnded = state.board.oldGrantsEnded.isEmpty ? nil : state.board.oldGrantsEnded.sorted()
+        processes = state.processes
+        places = state.board.places
+        longestTTL = state.longestTerms.ttl.millisecondsRoundedUp
+        longestFence = state.longestTerms.fenceTimeout.millisecondsRoundedUp
+        handOvers = state.board.handOvers.isEmpty ? nil : state.board.handOvers
+    }
+
+    var longestTerms: LeaseTerms {
+        LeaseTerms(ttl: .milliseconds(longestTTL), fenceTimeout: .milliseconds(longestFence))
+    }
+}
+
+/// Plan versions and freezes.
+struct StoredPlans: Codable {
+    struct Freeze: Codable {
+        /// Left out for every application.
+        var application: ApplicationID?
+        var until: Timestamp?
+    }
+
+    var versions: [ApplicationID: PlanVersion]
+    var freezes: [Freeze]
+
+    init(_ state: CoordinationState) {
+        versions = state.planVersions
+        freezes = state.freezes.map { Freeze(application: $0.key, until: $0.value.until) }
+            .sorted { ($0.application?.rawValue ?? "") < ($1.application?.rawValue ?? "") }
+    }
+
+    var freezesByScope: [ApplicationID?: CoordinationState.Freeze] {
+        Dictionary(
+            freezes.map { ($0.application, CoordinationState.Freeze(until: $0.until)) },
+            uniquingKeysWith: { _, last in last }
+        )
+    }
+}
+
+/// How far a controller's copy of the journal goes.
+struct StoredCopy: Codable {
+    var position: JournalPosition
+}
+
+extension Duration {
+    fileprivate var millisecondsRoundedUp: Int64 {
+        let whole = wholeMilliseconds
+        return .milliseconds(whole) < self ? whole + 1 : whole
+    }
 }

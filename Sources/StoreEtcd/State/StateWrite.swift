@@ -1,4 +1,6 @@
 import Domain
+import Foundation
+import JournalFormat
 import Ports
 
 /// One write to the store: the rule that decides, and what it may look at.
@@ -124,5 +126,222 @@ extension StateWrite {
         ) { state throws(BoardRefusal) in
             .init(answer: try state.publish(publication, by: process))
         }
+    }
+}
+
+/// The parts that a write may depend on, and those that it may change. A transaction requires that every part it has read is
+/// unchanged, and it may change only parts in its scope: a scope that is too small would let two decisions pass each
+/// other (S1), so each is declared here, beside the rule of ``CoordinationState`` that it is for.
+package struct WriteScope: Hashable, Sendable {
+    package var reads: Set<Part>
+    package var writes: Set<Part>
+    /// Every application, also those that are added meanwhile.
+    package var readsEveryApplication = false
+    package var writesEveryApplication = false
+
+    package init(reads: Set<Part>, writes: Set<Part>) {
+        self.reads = reads
+        self.writes = writes
+    }
+
+    func mayWrite(_ part: Part) -> Bool {
+        if case .application = part, writesEveryApplication { return true }
+        return writes.contains(part)
+    }
+
+    // MARK: One for each write
+
+    /// The predecessor's leadership ends, its opinions and all its votes go; the processes are what every other write looks at.
+    static func register(_ controller: ControllerID) -> WriteScope {
+        let parts: Set<Part> = [.controllers, .leadership, .opinion(controller)]
+        var scope = WriteScope(reads: parts, writes: parts)
+        scope.readsEveryApplication = true
+        scope.writesEveryApplication = true
+        return scope
+    }
+
+    /// Whether it is the newest process and a member, and who leads.
+    static let campaign = WriteScope(reads: [.controllers, .leadership], writes: [.leadership, .beat])
+
+    /// That the leader is silent, too: each of its writes would be a sign of life.
+    static let takeOver = WriteScope(
+        reads: [.controllers, .leadership, .beat, .journalEnd],
+        writes: [.leadership, .beat]
+    )
+
+    static let resign = WriteScope(reads: [.leadership], writes: [.leadership])
+
+    /// Leadership, the end of the journal, the set and the processes (majorities, first sequences), plans and freezes, and the
+    /// applications that the events move. A new controller set asks that no proposal is open anywhere.
+    static func append(_ events: [DatedEvent]) -> WriteScope {
+        let applications = Set(events.compactMap(\.event.movedApplication).map(Part.application))
+        let areMany = applications.count > mostParts
+        var scope = WriteScope(
+            reads: (areMany ? [] : applications).union([.leadership, .journalEnd, .controllers, .plans]),
+            writes: applications.union([.journalEnd, .controllers, .plans])
+        )
+        scope.readsEveryApplication = areMany
+        guard events.contains(where: \.event.changesTheSet) else { return scope }
+        scope.readsEveryApplication = true
+        // A leader that is no longer in the set loses its leadership.
+        scope.writes.insert(.leadership)
+        return scope
+    }
+
+    /// Beyond these, one condition on all applications takes the place of one on each: etcd counts them together with the writes of a group
+    /// (``TransactionRequest/grouped``), and takes 128 by default.
+    private static let mostParts = 50
+
+    /// The newest process, membership; sequence, epoch and proposal are the application's.
+    static func vote(on application: ApplicationID) -> WriteScope {
+        WriteScope(reads: [.controllers, .application(application)], writes: [.application(application)])
+    }
+
+    static let raiseLeaseTerms = WriteScope(reads: [.controllers], writes: [.controllers])
+
+    /// The newest process.
+    static let leave = WriteScope(reads: [.controllers], writes: [.controllers])
+
+    /// The newest process and the set.
+    static let recordOldGrantsEnded = WriteScope(reads: [.controllers], writes: [.controllers])
+
+    static func publish(of controller: ControllerID) -> WriteScope {
+        WriteScope(reads: [.controllers, .opinion(controller)], writes: [.opinion(controller)])
+    }
+}
+
+extension JournalEvent {
+    /// The application whose part of the board the event looks at.
+    fileprivate var movedApplication: ApplicationID? {
+        switch self {
+        case .failover(.verdictTaken), .failover(.held): nil
+        case .failover: application
+        case .controllers, .agent, .plan, .freeze, .execution, .question, .incident, .notification, .dns, .exposure,
+            .followUp:
+            nil
+        }
+    }
+
+    fileprivate var changesTheSet: Bool {
+        switch self {
+        case .controllers(.setChanged): true
+        case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .incident, .notification, .dns,
+            .exposure, .followUp:
+            false
+        }
+    }
+}
+
+/// One decision as one transaction of etcd: conditional on every part that the decision may depend on being as it was, it
+/// writes what changed and the new records; where a condition fails it reads the state, so that a lost race costs one
+/// round trip.
+///
+/// A decision that changes nothing is sent too: its conditions are then checked at etcd's present revision. (Such a
+/// transaction is linearisable because the reads of the other branch are; one without any would be answered from a member
+/// that may be behind.)
+struct StateTransaction: Sendable {
+    let request: TransactionRequest
+    /// The written values, for the image; `nil` for a removed part.
+    let changes: [Part: Data?]
+    let entries: [StoredEntry]
+
+    /// - Parameters:
+    ///   - write: whose scope bounds what is read and changed.
+    ///   - decision: what was decided.
+    ///   - image: what was decided on.
+    ///   - state: what the decision has made of it.
+    ///   - lease: the session that what is published is attached to.
+    ///   - keys: those of the cluster.
+    /// - Throws: ``PortError`` `.rejected` for a change outside of the scope, and for what cannot be written.
+    init<Answer>(
+        _ write: StateWrite<Answer>,
+        _ decision: StateWrite<Answer>.Decision,
+        on image: StateImage,
+        state: CoordinationState,
+        lease: WireNumber?,
+        keys: KeySpace
+    ) throws(PortError) {
+        var chain = image.journalEnd
+        var entries: [StoredEntry] = []
+        for record in decision.records { entries.append(chain.append(try Self.encode(record))) }
+        var changes = try image.changes(to: state, adding: entries)
+        if decision.beats { changes[.beat] = try StateImage.encode(StoredBeat(term: state.board.term)) }
+        if let outside = changes.keys.filter({ !write.scope.mayWrite($0) }).map(\.key).min() {
+            throw PortError(.rejected, "a write to etcd would change \(outside), which is outside its scope")
+        }
+        self.entries = entries
+        self.changes = changes
+        request = TransactionRequest(
+            compare: Self.conditions(of: write.scope, image, entries, keys),
+            success: Self.acts(changes, entries, lease, keys),
+            failure: Self.reads(keys)
+        )
+    }
+
+    /// Reads the state at one revision.
+    static func reads(_ keys: KeySpace) -> [TransactionAct] {
+        keys.state.map { TransactionAct(range: RangeRequest(key: $0.key, rangeEnd: $0.end)) }
+    }
+
+    private static func conditions(
+        of scope: WriteScope,
+        _ image: StateImage,
+        _ entries: [StoredEntry],
+        _ keys: KeySpace
+    ) -> [CompareRequest] {
+        var conditions = scope.reads.sorted { $0.key < $1.key }.map { part in
+            CompareRequest(
+                key: keys.key(part),
+                target: .modified,
+                result: .equal,
+                modRevision: WireNumber(image.revision(of: part))
+            )
+        }
+        if scope.readsEveryApplication {
+            // One condition on the whole range also covers an application that is added meanwhile.
+            conditions.append(
+                CompareRequest(
+                    key: keys.applications.key,
+                    rangeEnd: keys.applications.end,
+                    target: .modified,
+                    result: .less,
+                    modRevision: WireNumber(image.complete + 1)
+                )
+            )
+        }
+        if let first = entries.first?.position.rawValue, let last = entries.last?.position.rawValue {
+            let range = keys.records(first..<last + 1)
+            conditions.append(
+                CompareRequest(
+                    key: range.key,
+                    rangeEnd: range.end,
+                    target: .created,
+                    result: .equal,
+                    createRevision: 0
+                )
+            )
+        }
+        return conditions
+    }
+
+    private static func acts(
+        _ changes: [Part: Data?],
+        _ entries: [StoredEntry],
+        _ lease: WireNumber?,
+        _ keys: KeySpace
+    ) -> [TransactionAct] {
+        let parts = changes.sorted { $0.key.key < $1.key.key }.map { part, value in
+            guard let value else { return TransactionAct(delete: DeleteRangeRequest(key: keys.key(part))) }
+            let session = part.mayVanish ? lease : nil
+            return TransactionAct(put: PutRequest(key: keys.key(part), value: value, lease: session))
+        }
+        return parts
+            + entries.map { entry in
+                TransactionAct(put: PutRequest(key: keys.key(entry.position), value: JournalValue.encode(entry)))
+            }
+    }
+
+    private static func encode(_ record: JournalRecord) throws(PortError) -> [UInt8] {
+        do { return try JournalCodec.encode(record) } catch { throw PortError(.rejected, error.message) }
     }
 }
