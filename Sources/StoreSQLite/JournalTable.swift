@@ -132,7 +132,8 @@ enum JournalTable {
             throw JournalDamage(position: chain.position, reason: "it was not added by the store")
         }
         if chain.position == end.position, chain.hash != end.hash {
-            throw JournalDamage(position: chain.position, reason: "it is not the record that the store ended with")
+            let reason = "it differs from the last record that the store wrote"
+            throw JournalDamage(position: chain.position, reason: reason)
         }
     }
 }

@@ -1,5 +1,6 @@
 import Domain
 import GRDB
+import JournalFormat
 import Ports
 
 /// The coordination store of a single controller: one SQLite file in its data directory, no server to run.
@@ -25,7 +26,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     private var connection: Connection
     /// The state that ends with the process.
     private var publications: [ControllerID: Publication] = [:]
-    private(set) var places: [ControllerID: ControllerPlace] = [:]
+    private var places: [ControllerID: ControllerPlace] = [:]
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
@@ -185,7 +186,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     }
 
     /// Runs one operation on the open file, and takes note of a failure that concerns all later ones.
-    func attempt<Answer>(
+    private func attempt<Answer>(
         _ operation: (StoreConnection) throws(PortError) -> Answer
     ) throws(PortError) -> Answer {
         do throws(PortError) {
@@ -222,5 +223,21 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         guard case .open(let open) = connection else { return }
         connection = .inDoubt
         try? open.close()
+    }
+}
+
+extension SQLiteCoordinationStore: BackupSource {
+    /// One reading of the file: the head and the records are of one moment.
+    package func backup(after position: JournalPosition, at time: Timestamp) async throws(PortError) -> BackupPage {
+        let (controller, places) = (self.controller, self.places)
+        return try attempt { connection throws(PortError) in
+            try connection.read { database in
+                var state = try BoardTables.load(database)
+                state.board.places = places
+                let head = BackupHead(state, try JournalTable.end(of: database), of: controller, at: time)
+                let entries = try JournalTable.entries(after: position, limit: BackupPage.mostRecords, in: database)
+                return BackupPage(head, entries)
+            }
+        }
     }
 }

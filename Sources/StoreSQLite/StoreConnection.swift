@@ -1,3 +1,4 @@
+import Dispatch
 import Domain
 import GRDB
 import JournalFormat
@@ -135,5 +136,24 @@ struct StoreConnection {
                     + "records (holdfast journal export)"
             )
         }
+    }
+}
+
+/// The contents of a controller's database.
+enum StoreContents: Sendable {
+    /// All that a single controller knows.
+    case store
+    /// A copy of the journal whose home is etcd, and nothing else.
+    case copy
+}
+
+/// A thread of its own for the store's actor: SQLite blocks while it waits for the disk, and the threads that all other
+/// tasks share must not wait with it.
+final class StoreExecutor: SerialExecutor {
+    private let queue = DispatchQueue(label: "holdfast.store")
+
+    func enqueue(_ job: consuming ExecutorJob) {
+        let job = UnownedJob(job)
+        queue.async { job.runSynchronously(on: self.asUnownedSerialExecutor()) }
     }
 }

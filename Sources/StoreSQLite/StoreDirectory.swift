@@ -1,5 +1,7 @@
+import Domain
 import Foundation
 import Ports
+import Synchronization
 
 /// Where a controller keeps its state: one directory with the database and the file that is locked.
 package struct StoreDirectory: Hashable, Sendable, CustomStringConvertible {
@@ -80,4 +82,97 @@ package struct StoreDirectory: Hashable, Sendable, CustomStringConvertible {
     static func systemError(_ what: String) -> PortError {
         PortError(.unavailable, "\(what): \(String(cString: strerror(errno)))")
     }
+}
+
+/// An exclusive hold on a data directory, for as long as it is referenced (safety contract, 3.1 rule 6).
+///
+/// The kernel lets go of it when the process ends, however it ends.
+final class DirectoryLock: Sendable {
+    private let file: CInt
+
+    /// Takes the lock, or fails at once if another has it.
+    init(_ directory: StoreDirectory) throws(PortError) {
+        let opened = open(directory.lock, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard opened >= 0 else { throw StoreDirectory.systemError("cannot open the lock file \(directory.lock)") }
+        guard flock(opened, LOCK_EX | LOCK_NB) == 0 else {
+            let error = Self.refusal(of: directory, holder: Self.holder(opened))
+            close(opened)
+            throw error
+        }
+        file = opened
+        // Only for the message to a second process; a full disk must not keep a controller from starting.
+        let holder = Array("\(getpid())\n".utf8)
+        if ftruncate(opened, 0) == 0 { _ = pwrite(opened, holder, holder.count, 0) }
+    }
+
+    deinit {
+        // Said aloud: a child of this process that was just forked has the descriptor until it runs its own program.
+        flock(file, LOCK_UN)
+        close(file)
+    }
+
+    private static func refusal(of directory: StoreDirectory, holder: String?) -> PortError {
+        guard errno == EWOULDBLOCK else { return StoreDirectory.systemError("cannot lock \(directory.lock)") }
+        let holder = holder.map { "the process \($0)" } ?? "another process"
+        return PortError(.unavailable, "the data directory \(directory) is in use by \(holder): stop that one first")
+    }
+
+    /// The process that has written its number into the file.
+    private static func holder(_ file: CInt) -> String? {
+        let saved = errno
+        defer { errno = saved }
+        var bytes = [UInt8](repeating: 0, count: 20)
+        let count = pread(file, &bytes, bytes.count, 0)
+        let text = String(decoding: bytes.prefix(max(0, count)), as: UTF8.self)
+        return Int32(text.filter { $0 != "\n" }).map { String($0) }
+    }
+}
+
+/// Room on the disk of a store that nothing else can take: a full disk must not keep a failover from being recorded.
+final class StoreRoom: Sendable {
+    private let directory: StoreDirectory
+    private let watch = Mutex(SupplyWatch())
+    /// The store lives on this room: what is free now is no good news.
+    private let isInUse = Mutex(false)
+
+    init(in directory: StoreDirectory) {
+        self.directory = directory
+        keep()
+    }
+
+    private var path: String { directory.path + "/reserve" }
+
+    /// Sets the room aside, unless it is there already, or would itself fill the disk.
+    func keep() {
+        var status = stat()
+        guard stat(path, &status) != 0, let free = DiskSpace(at: directory.path)?.free, free >= 2 * Self.size else {
+            return
+        }
+        let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
+        guard file >= 0 else { return }
+        defer { close(file) }
+        guard posix_fallocate(file, 0, off_t(Self.size)) == 0 else {
+            unlink(path)
+            return
+        }
+        isInUse.withLock { $0 = false }
+    }
+
+    /// Gives the room to the store. Returns whether there was any.
+    func use() -> Bool {
+        guard unlink(path) == 0 else { return false }
+        isInUse.withLock { $0 = true }
+        return true
+    }
+
+    /// Why people have to make room on the disk; `nil` while there is enough.
+    var shortage: String? {
+        let disk = Supply.disks(of: [(directory.path, "no failover can be recorded, and none begins")])
+        if let found = watch.withLock({ $0.shortages(of: disk) }).first { return "\(found.subject): \(found.text)" }
+        guard isInUse.withLock({ $0 }) else { return nil }
+        return "the disk of \(directory) was full, and the store lives on the last \(Self.size >> 20) MB: make room"
+    }
+
+    /// The records of hundreds of failovers.
+    private static let size: UInt64 = 8 << 20
 }
