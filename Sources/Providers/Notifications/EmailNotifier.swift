@@ -1,6 +1,9 @@
 import Cryptography
 import Domain
+import Foundation
+import Logging
 import Ports
+import Synchronization
 
 /// Sends e-mail, to each receiver by itself: what a server says of one address concerns no other.
 struct EmailNotifier: Notifier {
@@ -67,5 +70,155 @@ struct EmailNotifier: Notifier {
     /// - Returns: what the server has against it.
     private func send(_ message: String, to receiver: String) async throws(PortError) -> PortError? {
         try await OwnThread.run { () throws(PortError) in try server.send(message, from: sender, to: receiver) }
+    }
+}
+
+/// A notification as an e-mail (RFC 5322). All about one incident becomes one thread.
+struct EmailMessage {
+    private let notification: Domain.Notification
+    private let sender: String
+    private let receivers: [String]
+
+    init(_ notification: Domain.Notification, from sender: String, to receivers: [String]) {
+        self.notification = notification
+        self.sender = sender
+        self.receivers = receivers
+    }
+
+    /// The same notification gives the same bytes, by which receivers recognise a repetition.
+    var text: String {
+        let thread = id(of: notification.incident.map(\.rawValue) ?? notification.deduplicationKey)
+        let name =
+            "\(notification.deduplicationKey) \(notification.severity.rawValue) \(notification.at) \(notification.title)"
+        var headers = [
+            ("From", sender), ("To", receivers.joined(separator: ",\r\n ")),
+            ("Subject", Self.encoded(notification.shownTitle)),
+            ("Date", Self.date(notification.at)), ("Message-ID", id(of: name)), ("References", thread),
+            ("In-Reply-To", thread), ("Auto-Submitted", "auto-generated"), ("MIME-Version", "1.0"),
+            ("Content-Type", "text/plain; charset=utf-8"), ("Content-Transfer-Encoding", "base64"),
+        ]
+        if notification.severity == .page { headers.append(("Importance", "high")) }
+        if notification.drill { headers.append(("Holdfast-Drill", "yes")) }
+        let body = Data(self.body.utf8).base64EncodedString(options: [
+            .lineLength76Characters, .endLineWithCarriageReturn,
+        ])
+        .replacing("\r\n", with: "\n").replacing("\r", with: "\n").replacing("\n", with: "\r\n")
+        return headers.map { "\($0.0): \($0.1)\r\n" }.joined() + "\r\n\(body)\r\n"
+    }
+
+    private var body: String {
+        let incident = notification.incident.map { "holdfast incidents show \($0)" }
+        let link = notification.link.map { "Acknowledge: \($0)" }
+        let details = notification.shownDetails(atMost: Self.longestDetails)
+        let parts = [notification.shownTitle, details, incident ?? "", link ?? ""]
+        return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
+    }
+
+    private func id(of name: String) -> String {
+        let host = sender.split(separator: "@").last ?? "holdfast"
+        return "<\(SHA256(of: name.utf8).hex.prefix(32))@\(host)>"
+    }
+
+    /// A header's text as it is or, where it is not plain, as encoded words (RFC 2047).
+    private static func encoded(_ text: String) -> String {
+        let line = String(text.map { $0.isNewline || $0 == "\t" ? " " : $0 })
+        let isPlain = line.utf8.count <= longestLine && line.utf8.allSatisfy { (0x20...0x7E).contains($0) }
+        guard !isPlain || line.contains("=?") else { return line }
+        var words = [""]
+        for character in line {
+            if (words[words.count - 1] + String(character)).utf8.count > longestWord { words.append("") }
+            words[words.count - 1].append(character)
+        }
+        return words.map { "=?utf-8?B?\(Data($0.utf8).base64EncodedString())?=" }.joined(separator: "\r\n ")
+    }
+
+    private static func date(_ time: Timestamp) -> String {
+        let format = DateFormatter()
+        format.locale = Locale(identifier: "en_US_POSIX")
+        format.timeZone = TimeZone(secondsFromGMT: 0)
+        format.dateFormat = "EEE, dd MMM yyyy HH:mm:ss Z"
+        return format.string(from: Date(timeIntervalSince1970: Double(time.milliseconds) / 1000))
+    }
+
+    private static let longestLine = 900
+    /// An encoded word has at most 75 letters.
+    private static let longestWord = 42
+    private static let longestDetails = 100_000
+}
+
+/// E-mails that a server has taken for some of their receivers and put off for others, as greylisting does with strangers. Each is sent
+/// again to that receiver alone, as mail servers do, until it is taken or overtaken by newer news.
+final class PutOffMail: Sendable {
+    private struct Letter {
+        let number: Int
+        let notification: Notification
+        let receiver: String
+    }
+
+    private let time: any TimeSource
+    private let logger: Logger
+    private let waiting = Mutex<(letters: [Letter], count: Int)>(([], 0))
+
+    init(time: any TimeSource, logger: Logger) {
+        self.time = time
+        self.logger = logger
+    }
+
+    /// Sends these receivers no more of what a notification replaces.
+    func forget(whatComesBefore notification: Notification, for receivers: [String]) {
+        waiting.withLock {
+            $0.letters.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
+        }
+    }
+
+    /// Takes down why a receiver has not got an e-mail, and sends it again if that may pass. Returns at once.
+    func keep(
+        _ notification: Notification,
+        for receiver: String,
+        after failure: PortError,
+        _ send: @escaping @Sendable () async throws(PortError) -> Void
+    ) {
+        let about: Logger.Metadata = ["receiver": "\(receiver)", "title": "\(notification.title)"]
+        logger.warning("an e-mail was not delivered to all", metadata: about.merging(["reason": "\(failure)"]) { $1 })
+        guard failure.code != .rejected else { return }
+        let number = waiting.withLock { waiting in
+            waiting.count += 1
+            waiting.letters.append(Letter(number: waiting.count, notification: notification, receiver: receiver))
+            return waiting.count
+        }
+        // It outlives the delivery, which the other receivers have.
+        Task {
+            let outcome = await untilTaken(number, send)
+            waiting.withLock { $0.letters.removeAll { $0.number == number } }
+            logger.notice("an e-mail that was put off", metadata: about.merging(["outcome": "\(outcome)"]) { $1 })
+        }
+    }
+
+    private func untilTaken(_ number: Int, _ send: @Sendable () async throws(PortError) -> Void) async -> String {
+        var reason = ""
+        for failures in 1..<Self.retry.attempts {
+            try? await time.sleep(until: time.now.instant + Self.retry.wait(afterFailures: failures))
+            let isWanted = waiting.withLock { $0.letters.contains { $0.number == number } }
+            guard isWanted else { return "newer news followed" }
+            do throws(PortError) {
+                try await send()
+                return "delivered"
+            } catch {
+                reason = error.message
+                guard error.code != .rejected else { break }
+            }
+        }
+        return "given up: \(reason)"
+    }
+
+    /// For an hour: greylisting lasts five minutes, and seldom half an hour.
+    private static let retry = RetryPolicy(attempts: 64, backoff: .seconds(15), longestBackoff: .seconds(60))
+}
+
+extension Notification {
+    /// Whoever reads that something is over need not read afterwards that it began.
+    fileprivate func isReplaced(by newer: Notification) -> Bool {
+        deduplicationKey == newer.deduplicationKey
+            || newer.severity == .resolved && application == newer.application && incident == newer.incident
     }
 }

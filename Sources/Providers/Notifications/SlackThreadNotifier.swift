@@ -3,6 +3,7 @@ import Domain
 import Foundation
 import HTTP
 import Ports
+import Synchronization
 
 /// Keeps one thread for each incident in a channel of Slack, by the token of an app. The first message always shows the present state, and
 /// names the incident in its metadata, by which any controller finds it again.
@@ -180,4 +181,21 @@ struct SlackThreadNotifier: Notifier {
 
     /// 200 messages with their blocks.
     private static let longestAnswer = 8 << 20
+}
+
+/// What services have taken of deliveries that are not complete yet, so that another try does not repeat it.
+final class Receipts: Sendable {
+    private let known = Mutex<[String]>([])
+
+    func has(_ part: String) -> Bool { known.withLock { $0.contains(part) } }
+
+    func add(_ part: String) {
+        known.withLock {
+            $0.append(part)
+            if $0.count > Self.most { $0.removeFirst() }
+        }
+    }
+
+    /// Deliveries are tried again within minutes.
+    private static let most = 1000
 }

@@ -84,3 +84,166 @@ package struct DNSUpdate: Hashable, Sendable {
         return UInt32(seconds)
     }
 }
+
+/// A record set of one zone as the wire names it, with its token beside it.
+struct DNSRecordSetID: Hashable, CustomStringConvertible {
+    let name: DNSName
+    let tokenName: DNSName
+    private let kind: DNSRecordType
+
+    /// - Throws: ``PortError`` `.rejected` for what is not a name in the zone.
+    init(_ key: DNSRecordKey, in zone: DNSName) throws(PortError) {
+        guard let name = DNSName(key.name), let tokenName = name.tokenName else {
+            throw PortError(.rejected, "\(key.name) is not a name that can be managed in DNS; correct the plan")
+        }
+        guard name.isWithin(zone) else {
+            throw PortError(.rejected, "\(key.name) is not in zone \(zone); put it into a DNS group of its own zone")
+        }
+        self.name = name
+        self.tokenName = tokenName
+        kind = key.type
+    }
+
+    var description: String { "\(name) \(kind.rawValue)" }
+
+    var type: DNSTypeCode {
+        switch kind {
+        case .a: .a
+        case .aaaa: .aaaa
+        case .cname: .cname
+        }
+    }
+
+    /// The values as they are sent, each once.
+    func data(of values: [String]) throws(PortError) -> [DNSRecordData] {
+        var data: [DNSRecordData] = []
+        for value in values {
+            guard let one = self.data(of: value) else {
+                throw PortError(.rejected, "\(self) cannot have the value \(value); correct the plan")
+            }
+            if !data.contains(one) { data.append(one) }
+        }
+        return data
+    }
+
+    private func data(of value: String) -> DNSRecordData? {
+        guard let canonical = kind.canonical(value) else { return nil }
+        switch kind {
+        case .a, .aaaa: return InternetAddress(canonical).map(DNSRecordData.address)
+        case .cname: return DNSName(canonical).map(DNSRecordData.alias)
+        }
+    }
+}
+
+extension [DNSChange] {
+    /// Their record sets, in this order.
+    ///
+    /// - Throws: ``PortError`` `.rejected` for what no name server may be asked for: no values, a name outside the zone, one record twice.
+    func recordSets(in zone: DNSName) throws(PortError) -> [DNSRecordSetID] {
+        guard !isEmpty else { throw PortError(.rejected, "a DNS update of \(zone) without changes is refused") }
+        var ids: [DNSRecordSetID] = []
+        var sharing: [DNSName: DNSChange] = [:]
+        for change in self {
+            let id = try DNSRecordSetID(change.expected.key, in: zone)
+            guard !ids.contains(id) else {
+                throw PortError(.rejected, "\(id) is in one DNS update twice; name it once in the plan")
+            }
+            guard !ids.contains(where: { $0.name == id.name && [$0.type, id.type].contains(.cname) }) else {
+                throw PortError(.rejected, "\(id.name) cannot be a CNAME and have other records; correct the plan")
+            }
+            ids.append(id)
+            try change.requireValues(of: id)
+            _ = try DNSUpdate.seconds(change.ttl, of: id.name)
+            let first = sharing[id.tokenName] ?? change
+            guard change.token == first.token, change.expected.token == first.expected.token else {
+                let remedy = "must have one token, old and new, in a DNS update"
+                throw PortError(.rejected, "the records beside \(id.tokenName) \(remedy)")
+            }
+            sharing[id.tokenName] = first
+        }
+        return ids
+    }
+}
+
+extension DNSChange {
+    fileprivate func requireValues(of id: DNSRecordSetID) throws(PortError) {
+        guard !values.isEmpty else { throw PortError(.rejected, "\(id) would be left without values; this is refused") }
+        if let wrong = (expected.values + values).first(where: { expected.key.type.canonical($0) == nil }) {
+            throw PortError(.rejected, "\(id) cannot have the value \(wrong); correct the plan")
+        }
+        guard values.count == 1 || id.type != .cname && !values.contains(where: { DNSAlias($0) != nil }) else {
+            throw PortError(.rejected, "\(id) can have one value only, not \(values.count)")
+        }
+    }
+}
+
+/// A set of TXT records as one text and back, without loss: the exact old token is a condition of every change.
+///
+/// A token of ours is one record with one plain string, and is that string. Anything else is written as in a zone file: each
+/// string in quotation marks, records one a line.
+struct DNSTokenText: Hashable {
+    let text: String
+    /// The strings of each record.
+    let strings: [[[UInt8]]]
+
+    init(strings: [[[UInt8]]]) {
+        self.strings = strings.sorted { $0.lexicographicallyPrecedes($1) { $0.lexicographicallyPrecedes($1) } }
+        if strings.count == 1, strings[0].count == 1, Self.isPlain(strings[0][0]) {
+            text = String(decoding: strings[0][0], as: UTF8.self)
+        } else {
+            text = Self.quoted(self.strings)
+        }
+    }
+
+    /// The text as in a zone file.
+    var quoted: String { Self.quoted(strings) }
+
+    init(text: String) {
+        self.text = text
+        strings =
+            text.hasPrefix("\"")
+            ? text.split(separator: "\n").map { Self.unquoted($0.utf8) } : [[Array(text.utf8)]]
+    }
+
+    private static let quote = UInt8(ascii: "\"")
+    private static let escape = UInt8(ascii: "\\")
+
+    private static func isPlain(_ string: [UInt8]) -> Bool {
+        !string.isEmpty && string.first != quote && string.allSatisfy { (0x20...0x7E).contains($0) }
+    }
+
+    private static func quoted(_ records: [[[UInt8]]]) -> String {
+        records.map { $0.map(quoted).joined(separator: " ") }.joined(separator: "\n")
+    }
+
+    private static func quoted(_ string: [UInt8]) -> String {
+        "\"" + string.map(escaped).joined() + "\""
+    }
+
+    private static func escaped(_ byte: UInt8) -> String {
+        guard (0x20...0x7E).contains(byte), byte != quote, byte != escape else {
+            let digits = String(byte)
+            return "\\" + String(repeating: "0", count: 3 - digits.count) + digits
+        }
+        return String(UnicodeScalar(byte))
+    }
+
+    /// The strings of a line that ``quoted(_:)`` made.
+    private static func unquoted(_ line: some Sequence<UInt8>) -> [[UInt8]] {
+        var strings: [[UInt8]] = []
+        var string: [UInt8]?
+        var bytes = line.makeIterator()
+        while let byte = bytes.next() {
+            if byte == quote {
+                if let finished = string { strings.append(finished) }
+                string = string == nil ? [] : nil
+            } else if byte == escape {
+                let digits = [bytes.next(), bytes.next(), bytes.next()].compactMap(\.self)
+                string?.append(UInt8(String(decoding: digits, as: UTF8.self)) ?? 0)
+            } else {
+                string?.append(byte)
+            }
+        }
+        return strings
+    }
+}
