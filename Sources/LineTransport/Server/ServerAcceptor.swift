@@ -62,7 +62,7 @@ final class ServerAcceptor: Sendable {
 /// round trips.
 final class WaitingRoom: Sendable {
     private struct State {
-        var waiting: [ConnectionID: any Channel] = [:]
+        var waiting: [ConnectionID: any NIOCore.Channel] = [:]
         var admitted: Set<ConnectionID> = []
     }
 
@@ -76,7 +76,7 @@ final class WaitingRoom: Sendable {
     }
 
     /// Adds a socket. Returns the one that must be closed in return.
-    func enter(_ id: ConnectionID, _ channel: any Channel) -> (any Channel)? {
+    func enter(_ id: ConnectionID, _ channel: any NIOCore.Channel) -> (any NIOCore.Channel)? {
         state.withLock { state in
             state.waiting[id] = channel
             guard state.waiting.count > mostWaiting, let oldest = state.waiting.keys.min() else { return nil }

@@ -39,7 +39,7 @@ struct EmailNotifier: Notifier {
         self.putOff = putOff
     }
 
-    func deliver(_ notification: Notification) async throws(PortError) {
+    func deliver(_ notification: Domain.Notification) async throws(PortError) {
         putOff.forget(whatComesBefore: notification, for: receivers)
         let message = EmailMessage(notification, from: sender, to: receivers).text
         var failures: [(receiver: String, error: PortError)] = []
@@ -151,7 +151,7 @@ struct EmailMessage {
 final class PutOffMail: Sendable {
     private struct Letter {
         let number: Int
-        let notification: Notification
+        let notification: Domain.Notification
         let receiver: String
     }
 
@@ -165,7 +165,7 @@ final class PutOffMail: Sendable {
     }
 
     /// Sends these receivers no more of what a notification replaces.
-    func forget(whatComesBefore notification: Notification, for receivers: [String]) {
+    func forget(whatComesBefore notification: Domain.Notification, for receivers: [String]) {
         waiting.withLock {
             $0.letters.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
         }
@@ -173,7 +173,7 @@ final class PutOffMail: Sendable {
 
     /// Takes down why a receiver has not got an e-mail, and sends it again if that may pass. Returns at once.
     func keep(
-        _ notification: Notification,
+        _ notification: Domain.Notification,
         for receiver: String,
         after failure: PortError,
         _ send: @escaping @Sendable () async throws(PortError) -> Void
@@ -215,9 +215,9 @@ final class PutOffMail: Sendable {
     private static let retry = RetryPolicy(attempts: 64, backoff: .seconds(15), longestBackoff: .seconds(60))
 }
 
-extension Notification {
+extension Domain.Notification {
     /// Whoever reads that something is over need not read afterwards that it began.
-    fileprivate func isReplaced(by newer: Notification) -> Bool {
+    fileprivate func isReplaced(by newer: Domain.Notification) -> Bool {
         deduplicationKey == newer.deduplicationKey
             || newer.severity == .resolved && application == newer.application && incident == newer.incident
     }

@@ -28,7 +28,7 @@ struct PagerDutyNotifier: Notifier {
         (alerts, changes) = (try post("/v2/enqueue"), try post("/v2/change/enqueue"))
     }
 
-    func deliver(_ notification: Notification) async throws(PortError) {
+    func deliver(_ notification: Domain.Notification) async throws(PortError) {
         var event = Event(routingKey: routingKey.text)
         switch notification.severity {
         case .page:
@@ -80,7 +80,7 @@ struct PagerDutyNotifier: Notifier {
         let component: ApplicationID?
         let details: Details
 
-        init(_ notification: Notification, severity: String? = nil) {
+        init(_ notification: Domain.Notification, severity: String? = nil) {
             summary = notification.shownTitle.shortened(to: PagerDutyNotifier.longestSummary)
             self.severity = severity
             timestamp = notification.at
