@@ -1,7 +1,6 @@
 import Cryptography
 import DNS
 import Domain
-import HTTP
 import Host
 import Ports
 

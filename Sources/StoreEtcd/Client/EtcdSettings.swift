@@ -2,7 +2,6 @@ import ConfigurationFile
 import Cryptography
 import Foundation
 import Ports
-import StoreEtcd
 import TLS
 
 /// The settings for etcd, from the section `etcd:` of controller.yaml, with its files already read.
