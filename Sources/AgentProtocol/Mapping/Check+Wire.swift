@@ -1,0 +1,147 @@
+import Domain
+import SwiftProtobuf
+
+extension WireAssignment: WireReadable {
+    init(_ assignment: CheckAssignment) {
+        self.init()
+        version = assignment.version
+        reportEvery = Google_Protobuf_Duration(assignment.reportEvery)
+        checks = assignment.checks.map(WireAssignedCheck.init)
+    }
+
+    func read() throws(FieldFault) -> CheckAssignment {
+        CheckAssignment(
+            version: version,
+            reportEvery: try Field.positiveDuration(hasReportEvery ? reportEvery : nil, "reportEvery"),
+            checks: try Field.list(checks, "checks", atMost: AgentReport.mostChecks, key: CheckKey.init)
+        )
+    }
+}
+
+extension WireAssignedCheck: WireReadable {
+    init(_ assigned: AssignedCheck) {
+        self.init()
+        application = assigned.application.rawValue
+        check = assigned.check.rawValue
+        subject = assigned.subject.rawValue
+        planVersion = assigned.planVersion.rawValue
+        uses = assigned.uses.name
+        with = Google_Protobuf_Struct(assigned.with)
+        every = Google_Protobuf_Duration(assigned.every)
+        timeout = Google_Protobuf_Duration(assigned.timeout)
+        downAfter = UInt32(clamping: assigned.downAfter)
+        upAfter = UInt32(clamping: assigned.upAfter)
+    }
+
+    func read() throws(FieldFault) -> AssignedCheck {
+        AssignedCheck(
+            application: try Field.name(application, "application"),
+            check: try Field.name(check, "check"),
+            subject: try Field.name(subject, "subject"),
+            planVersion: try Field.counter(planVersion, "planVersion"),
+            uses: Use(try Field.text(uses, "uses")),
+            with: try with.parameters("with"),
+            every: try Field.positiveDuration(hasEvery ? every : nil, "every"),
+            timeout: try Field.positiveDuration(hasTimeout ? timeout : nil, "timeout"),
+            downAfter: try Field.number(downAfter, "downAfter", 1...ProtocolLimits.mostRepeats),
+            upAfter: try Field.number(upAfter, "upAfter", 1...ProtocolLimits.mostRepeats)
+        )
+    }
+}
+
+extension WireCheckReport: WireReadable {
+    init(_ report: CheckReport) {
+        self.init()
+        application = report.application.rawValue
+        check = report.check.rawValue
+        subject = report.subject.rawValue
+        status = Status(report.status)
+        latest = WireObservation(report.latest)
+        age = Google_Protobuf_Duration(max(.zero, report.age))
+        if let duration = report.badFor { badFor = Google_Protobuf_Duration(max(.zero, duration)) }
+        hasBeenUp_p = report.hasBeenUp
+    }
+
+    func read() throws(FieldFault) -> CheckReport {
+        CheckReport(
+            application: try Field.name(application, "application"),
+            check: try Field.name(check, "check"),
+            subject: try Field.name(subject, "subject"),
+            status: try status.read(),
+            latest: try Field.message(hasLatest ? latest : nil, "latest"),
+            age: try Field.requiredDuration(hasAge ? age : nil, "age"),
+            badFor: try Field.optionalDuration(hasBadFor ? badFor : nil, "badFor"),
+            hasBeenUp: hasBeenUp_p
+        )
+    }
+}
+
+extension WireCheckReport.Status {
+    fileprivate init(_ status: CheckStatus) {
+        switch status {
+        case .up: self = .up
+        case .down: self = .down
+        case .unknown: self = .unknown
+        }
+    }
+
+    fileprivate func read() throws(FieldFault) -> CheckStatus {
+        switch self {
+        case .up: .up
+        case .down: .down
+        case .unknown: .unknown
+        case .unspecified, .UNRECOGNIZED: throw FieldFault("status", "is missing, or not known to this version")
+        }
+    }
+}
+
+extension WireObservation: WireReadable {
+    init(_ observation: Observation) {
+        self.init()
+        outcome = Outcome(observation.outcome)
+        summary = observation.summary.oneLine()
+        took = Google_Protobuf_Duration(max(.zero, observation.took))
+        figures = observation.figures.sendable
+    }
+
+    func read() throws(FieldFault) -> Observation {
+        Observation(
+            outcome: try outcome.read(),
+            summary: try Field.text(summary, "summary"),
+            took: try Field.requiredDuration(hasTook ? took : nil, "took"),
+            figures: try Field.figures(figures, "figures")
+        )
+    }
+}
+
+extension WireObservation.Outcome {
+    fileprivate init(_ outcome: Observation.Outcome) {
+        switch outcome {
+        case .passed: self = .passed
+        case .failed: self = .failed
+        case .notRun: self = .notRun
+        }
+    }
+
+    fileprivate func read() throws(FieldFault) -> Observation.Outcome {
+        switch self {
+        case .passed: .passed
+        case .failed: .failed
+        case .notRun: .notRun
+        case .unspecified, .UNRECOGNIZED: throw FieldFault("outcome", "is missing, or not known to this version")
+        }
+    }
+}
+
+extension [String: Double] {
+    /// The figures that fit into the protocol: a check that measures too much must not silence its agent.
+    fileprivate var sendable: [String: Double] {
+        let accepted = filter { name, figure in
+            figure.isFinite && (1...ProtocolLimits.longestFigureName).contains(name.utf8.count)
+                && name.withoutControlCharacters == name
+        }
+        guard accepted.count > ProtocolLimits.mostFigures else { return accepted }
+        let first = accepted.sorted { $0.key < $1.key }.prefix(ProtocolLimits.mostFigures)
+        return Dictionary(uniqueKeysWithValues: first.map { ($0.key, $0.value) })
+    }
+}

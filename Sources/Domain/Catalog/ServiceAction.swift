@@ -1,0 +1,102 @@
+/// What agents can do with a service that their own file names: each action is one of their hooks.
+package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
+    /// It starts again, with its present settings.
+    case restart = "service.restart"
+    /// The version before the present one serves customers again.
+    case rollback = "service.rollback"
+    /// Copies of its pages near the customers are dropped.
+    case invalidate = "cloudfront.invalidate"
+    /// Customers who ask for a name get another distribution.
+    case moveAlias = "cloudfront.move_alias"
+    /// Objects that were deleted or overwritten come back.
+    case restore = "s3.restore"
+    /// It is written down which objects a bucket has.
+    case manifest = "s3.manifest"
+    /// A stack is compared with its template.
+    case compare = "cloudformation.compare"
+
+    /// What the agent's command for it is called.
+    package var verb: String { rawValue.split(separator: ".").last.map { String($0) } ?? rawValue }
+
+    /// The name of the hook that does it.
+    package func hook(for service: ServiceName) -> HookName { HookName("\(rawValue).\(service)") }
+
+    /// The parameter with the paths that are dropped, and how each is called in the environment of the hook, before its number.
+    package static let paths = "paths"
+    package static let path = "path_"
+
+    var entry: CatalogEntry {
+        switch self {
+        case .restart: Self.restartEntry
+        case .rollback: Self.rollbackEntry
+        case .invalidate: Self.invalidateEntry
+        case .moveAlias: Self.moveAliasEntry
+        case .restore: Self.restoreEntry
+        case .manifest: Self.manifestEntry
+        case .compare: Self.compareEntry
+        }
+    }
+
+    private static let restartEntry = entry(
+        "Restarts a service: a unit of systemd, or a Lambda function, so that it reads its settings again.",
+        .optional("everywhere", .flag, "true: on every agent there that has it, not only one"),
+        timeout: .seconds(120)
+    )
+    private static let rollbackEntry = entry(
+        "Leads the alias of a Lambda function to the version before the present one.",
+        .optional("version", .text, "another version, such as 41"),
+        timeout: .seconds(120),
+        outputs: .namedByStep
+    )
+    private static let invalidateEntry = entry(
+        "Drops what Amazon CloudFront has stored, so that it fetches it again.",
+        .optional(paths, .list(.text), "such as /img/*; default: everything"),
+        // It has to reach every edge location.
+        timeout: .seconds(1800)
+    )
+    private static let moveAliasEntry = entry(
+        "Moves a name from one Amazon CloudFront distribution to another, such as a spare one.",
+        .required("alias", .domain, "the name that customers ask for"),
+        timeout: .seconds(1800)
+    )
+    private static let restoreEntry = entry(
+        "Brings back the objects of an S3 bucket that were deleted or overwritten, from their earlier versions.",
+        .optional("prefix", .text, "only keys that begin with this"),
+        .optional(
+            "since",
+            .either(.duration, .either(.time, .choice(["manifest"]))),
+            "when they were still right: so long before the runbook began, at that time, or at the last s3.manifest; default: 1h"
+        ),
+        timeout: .seconds(6 * 3600)
+    )
+    private static let manifestEntry = entry(
+        "Writes down which objects an S3 bucket has now, for the check of the same name and for s3.restore.",
+        timeout: .seconds(3600)
+    )
+
+    private static let compareEntry = entry(
+        "Compares a stack of AWS CloudFormation with its template in a git repository, and fails if they differ.",
+        timeout: .seconds(120)
+    )
+
+    private static func entry(
+        _ meaning: String,
+        _ own: ParameterDescription...,
+        timeout: Duration,
+        outputs: CatalogEntry.Outputs = .none
+    ) -> CatalogEntry {
+        CatalogEntry(
+            meaning: meaning,
+            parameters: [
+                .required("region", .region, "where the agents are that do it"),
+                .required("service", .agents(.service), "its name in agent.yaml"),
+            ] + own,
+            outputs: outputs,
+            actsOutside: true,
+            isFenced: true,
+            defaultTimeout: timeout,
+            // Each run finds what the one before has done.
+            isSafeToRepeat: true
+        )
+    }
+}

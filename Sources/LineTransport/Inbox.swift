@@ -1,0 +1,191 @@
+import Ports
+import Synchronization
+
+/// The bounded queue from the event loops to one reader.
+final class Inbox<Event: Sendable>: Sendable {
+    fileprivate struct State {
+        var queue: InboxQueue<Event>
+        var reader: CheckedContinuation<[Event]?, Never>?
+        /// The sources that deliver soon, together with the events that come until then.
+        var gathering: Set<ObjectIdentifier> = []
+        /// One of them has delivered: the reader gets all events at once.
+        var isDue = false
+        var waiting: [ObjectIdentifier: any ReadResuming] = [:]
+        var isFinished = false
+    }
+
+    /// What a reader gets, and who may read on then.
+    fileprivate struct Delivery {
+        let reader: CheckedContinuation<[Event]?, Never>
+        var events: [Event]?
+        var resumed: [any ReadResuming] = []
+
+        func carryOut() {
+            for waiting in resumed { waiting.resumeReading() }
+            reader.resume(returning: events)
+        }
+    }
+
+    private let state: Mutex<State>
+
+    init(capacity: Int, capacityPerSource: Int) {
+        state = Mutex(State(queue: InboxQueue(capacity: capacity, capacityPerSource: capacityPerSource)))
+    }
+
+    /// Adds an event. Returns whether the source may read on. If not, it is told when there is room.
+    func push(
+        _ event: Event,
+        from source: ConnectionID,
+        isReport: Bool = false,
+        for resuming: any ReadResuming
+    ) -> Bool {
+        let (mayReadOn, isFirst) = state.withLock { state in
+            guard !state.isFinished else { return (false, false) }
+            state.queue.append(event, from: source, isReport: isReport)
+            let isFull = state.queue.isFull(for: source)
+            if isFull { state.waiting[ObjectIdentifier(resuming)] = resuming }
+            return (!isFull, state.gathering.insert(ObjectIdentifier(resuming)).inserted)
+        }
+        if isFirst { resuming.soon { self.deliver(for: resuming) } }
+        return mayReadOn
+    }
+
+    private func deliver(for source: any ReadResuming) {
+        let delivery = state.withLock { state in
+            state.gathering.remove(ObjectIdentifier(source))
+            state.isDue = !state.queue.isEmpty
+            return state.delivery()
+        }
+        delivery?.carryOut()
+    }
+
+    /// All pending events, as soon as there are some; `nil` at the end, and when the reader is cancelled. Only one
+    /// reader is allowed.
+    func next() async -> [Event]? {
+        await withTaskCancellationHandler {
+            await withCheckedContinuation { reader in
+                let delivery = state.withLock { state -> Delivery? in
+                    guard state.reader == nil else { return Delivery(reader: reader) }
+                    state.reader = reader
+                    return state.delivery()
+                }
+                delivery?.carryOut()
+            }
+        } onCancel: {
+            finish()
+        }
+    }
+
+    /// Accepts no more events. The reader gets the pending ones, and then the end.
+    func finish() {
+        let delivery = state.withLock { state in
+            state.isFinished = true
+            return state.delivery()
+        }
+        delivery?.carryOut()
+    }
+
+    /// The events one by one. One reader only.
+    func elements() -> AsyncStream<Event> {
+        let batch = Mutex<ArraySlice<Event>>([])
+        return AsyncStream(unfolding: {
+            if let event = batch.withLock({ $0.popFirst() }) { return event }
+            guard var events = await self.next()?[...] else { return nil }
+            let first = events.popFirst()
+            let rest = events
+            batch.withLock { $0 = rest }
+            return first
+        })
+    }
+}
+
+extension Inbox.State {
+    /// `nil` while no reader waits, or there is nothing for it yet.
+    fileprivate mutating func delivery() -> Inbox.Delivery? {
+        guard let reader, isDue || isFinished else { return nil }
+        (self.reader, isDue) = (nil, false)
+        guard !queue.isEmpty else { return Inbox.Delivery(reader: reader) }
+        defer { waiting = [:] }
+        return Inbox.Delivery(reader: reader, events: queue.takeAll(), resumed: Array(waiting.values))
+    }
+}
+
+/// Where events of an inbox come from.
+protocol ReadResuming: AnyObject, Sendable {
+    /// Calls this when more events may have come, which then need no call of their own.
+    func soon(_ deliver: @escaping @Sendable () -> Void)
+
+    /// It has stopped reading because the inbox was full, and there is room again.
+    ///
+    /// Called on any thread, at least once each time the inbox was full.
+    func resumeReading()
+}
+
+/// The queue between connections and their single reader. A newer report replaces an older one of the same source.
+struct InboxQueue<Event> {
+    private struct Slot {
+        let source: ConnectionID
+        var event: Event?
+    }
+
+    /// Events that may wait in total. Beyond that, every connection stops reading.
+    let capacity: Int
+    /// Events of one connection that may wait, so that a flood slows down its own source and not the others.
+    let capacityPerSource: Int
+    private var slots: [Slot] = []
+    private var newestReports: [ConnectionID: Int] = [:]
+    private var counts: [ConnectionID: Int] = [:]
+    private(set) var count = 0
+
+    init(capacity: Int, capacityPerSource: Int) {
+        self.capacity = capacity
+        self.capacityPerSource = capacityPerSource
+    }
+
+    var isEmpty: Bool { count == 0 }
+
+    func isFull(for source: ConnectionID) -> Bool {
+        count >= capacity || counts[source, default: 0] >= capacityPerSource
+    }
+
+    /// Adds an event even to a full queue: the source was told to stop, and has few events left. A report replaces a
+    /// pending one of the same source.
+    mutating func append(_ event: Event, from source: ConnectionID, isReport: Bool) {
+        if isReport { forgetOlderReport(of: source) }
+        slots.append(Slot(source: source, event: event))
+        count += 1
+        counts[source, default: 0] += 1
+        if isReport { newestReports[source] = slots.count - 1 }
+        if slots.count > 2 * count + Self.slack { compact() }
+    }
+
+    /// Removes all events, and returns them in order.
+    mutating func takeAll() -> [Event] {
+        let events = slots.compactMap(\.event)
+        slots.removeAll(keepingCapacity: true)
+        newestReports.removeAll(keepingCapacity: true)
+        counts.removeAll(keepingCapacity: true)
+        count = 0
+        return events
+    }
+
+    private mutating func forgetOlderReport(of source: ConnectionID) {
+        guard let older = newestReports[source] else { return }
+        slots[older].event = nil
+        count -= 1
+        counts[source, default: 1] -= 1
+    }
+
+    /// Closes the gaps that replaced reports have left.
+    private mutating func compact() {
+        let isNewestReport = Set(newestReports.values)
+        var kept: [Slot] = []
+        for (index, slot) in slots.enumerated() where slot.event != nil {
+            if isNewestReport.contains(index) { newestReports[slot.source] = kept.count }
+            kept.append(slot)
+        }
+        slots = kept
+    }
+
+    private static var slack: Int { 64 }
+}

@@ -1,0 +1,151 @@
+import Glibc
+import Synchronization
+
+/// Blocking work on a thread of its own, so that it holds up no other task.
+package enum OwnThread {
+    /// Does the work and returns its result. Cancelling the task changes nothing. While the host has no free threads, it waits for one.
+    ///
+    /// - Throws: what the work throws.
+    package static func run<Value: Sendable, Failure: Error>(
+        _ work: @escaping @Sendable () throws(Failure) -> Value
+    ) async throws(Failure) -> Value {
+        let result = OneShot<Result<Value, Failure>>()
+        while !startAtOnce({ result.fulfil(Result(catching: work)) }) { await pause(.milliseconds(100)) }
+        return try await result.value.get()
+    }
+
+    /// The same without waiting for its end.
+    package static func start(_ work: @escaping @Sendable () -> Void) { Task.detached { await run(work) } }
+
+    /// Returns `false` if the host has no free threads; the work is then not done.
+    package static func startAtOnce(_ work: @escaping @Sendable () -> Void) -> Bool {
+        let box = Unmanaged.passRetained(Box(work))
+        var thread = pthread_t()
+        let failure = pthread_create(
+            &thread,
+            nil,
+            { box in
+                box.map { Unmanaged<Box>.fromOpaque($0).takeRetainedValue().work() }
+                return nil
+            },
+            box.toOpaque()
+        )
+        guard failure == 0 else {
+            box.release()
+            return false
+        }
+        pthread_detach(thread)
+        return true
+    }
+
+    private final class Box: Sendable {
+        let work: @Sendable () -> Void
+
+        init(_ work: @escaping @Sendable () -> Void) { self.work = work }
+    }
+
+    /// Waits, even in a cancelled task: work that must be repeated until it succeeds must not run in a tight loop.
+    package static func pause(_ duration: Duration) async {
+        await Task.detached { try? await Task.sleep(for: duration) }.value
+    }
+}
+
+/// A value that is set once and awaited by one task. Later values are ignored.
+package final class OneShot<Value: Sendable>: Sendable {
+    private enum State {
+        case empty
+        case awaited(CheckedContinuation<Value, Never>)
+        case fulfilled(Value)
+    }
+
+    private let state = Mutex(State.empty)
+
+    package init() {}
+
+    /// The value, as soon as it is set. Only one task may wait for it.
+    package var value: Value {
+        get async {
+            await withCheckedContinuation { continuation in
+                let present: Value? = state.withLock { state in
+                    guard case .fulfilled(let value) = state else {
+                        state = .awaited(continuation)
+                        return nil
+                    }
+                    return value
+                }
+                if let present { continuation.resume(returning: present) }
+            }
+        }
+    }
+
+    package var isFulfilled: Bool {
+        state.withLock { state in
+            switch state {
+            case .fulfilled: true
+            case .empty, .awaited: false
+            }
+        }
+    }
+
+    package func fulfil(_ value: Value) {
+        let waiting: CheckedContinuation<Value, Never>? = state.withLock { state in
+            switch state {
+            case .fulfilled:
+                return nil
+            case .empty:
+                state = .fulfilled(value)
+                return nil
+            case .awaited(let continuation):
+                state = .fulfilled(value)
+                return continuation
+            }
+        }
+        waiting?.resume(returning: value)
+    }
+}
+
+/// Bounds how many things go on at a time; the others wait in their order.
+package final class Turns: Sendable {
+    private let state: Mutex<(free: Int, waiting: [CheckedContinuation<Void, Never>])>
+
+    package init(of count: Int) { state = Mutex((count, [])) }
+
+    /// Waits for a turn; give it back when the work is done.
+    package func take() async {
+        await withCheckedContinuation { turn in
+            let isFree = state.withLock { state in
+                guard state.free == 0 else {
+                    state.free -= 1
+                    return true
+                }
+                state.waiting.append(turn)
+                return false
+            }
+            if isFree { turn.resume() }
+        }
+    }
+
+    /// The task that has waited longest takes the turn.
+    package func giveBack() {
+        let next = state.withLock { state -> CheckedContinuation<Void, Never>? in
+            guard state.waiting.isEmpty else { return state.waiting.removeFirst() }
+            state.free += 1
+            return nil
+        }
+        next?.resume()
+    }
+}
+
+/// A line of work that one task does in order. It grows only by what the machine decides, one event at a time.
+package struct WorkQueue<Item: Sendable>: Sendable {
+    /// One reader only.
+    package let items: AsyncStream<Item>
+    private let input: AsyncStream<Item>.Continuation
+
+    package init() { (items, input) = AsyncStream.makeStream(of: Item.self) }
+
+    package func add(_ item: Item) { input.yield(item) }
+
+    /// Nothing more is added; the reader ends when it has done what is there.
+    package func finish() { input.finish() }
+}

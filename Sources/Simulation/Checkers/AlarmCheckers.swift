@@ -1,0 +1,39 @@
+import Domain
+
+/// 3.5: when no decisions are possible, people are told by a way that needs no store.
+struct NeverSilent: Checker {
+    let rule = "3.5"
+    private var downSince: Instant?
+    private var isTold = false
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        switch event {
+        case .faultBegan(.storeDown): (downSince, isTold) = (world.scheduler.now, false)
+        // Other faults may prevent the page.
+        case .faultBegan, .faultEnded, .stormEnded, .controllerEnded, .controllerStarted: downSince = nil
+        case .told(let notification, _, _):
+            isTold = isTold || notification.deduplicationKey == IncidentSubject.quorum.deduplicationKey
+        default: break
+        }
+        guard let downSince, !isTold, world.scheduler.now - downSince > Self.longestSilence else { return nil }
+        self.downSince = nil
+        return "the store has been down for \(Self.longestSilence.text), and no page was sent"
+    }
+
+    /// Controllers wait for half a minute, and messages may be lost and are sent again.
+    private static var longestSilence: Duration { .seconds(50) }
+}
+
+/// 3.5: only a controller that leads, or led a moment ago, shows signs of life; otherwise the dead-man's switch would be useless.
+struct LifeSigns: Checker {
+    let rule = "3.5"
+    private var log = LeadershipLog()
+
+    mutating func see(_ event: WorldEvent, in world: World) -> String? {
+        log.note(world)
+        guard case .signOfLife(let controller, let since) = event,
+            let overrun = log.overrun(of: controller, since: since, in: world)
+        else { return nil }
+        return "\(controller) shows signs of life, but could not be sure of its leadership for \(overrun.text)"
+    }
+}

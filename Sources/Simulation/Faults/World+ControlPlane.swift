@@ -1,0 +1,128 @@
+import Domain
+import OperatorAPI
+
+// People who change the controller set, as an operator with sense would.
+extension World {
+    func change(_ order: ControllersOrder) {
+        switch order {
+        case .exactly(let change): ask(change)
+        case .toSize(let size, let choice):
+            if store.state.board.controllerSet.outgoing != nil { return ask(.cancel) }
+            let changes = soundChanges(to: size)
+            if !changes.isEmpty { ask(changes[choice % changes.count]) }
+        }
+    }
+
+    private func ask(_ change: ControllerChange) {
+        leader?.ask(.changeControllers(change, reason: "other hosts"), by: "ada")
+    }
+
+    /// The orders that make a set of this many in which no region holds a majority, and a single one does not stand
+    /// where the application may be (safety contract, 3.3).
+    private func soundChanges(to size: Int) -> [ControllerChange] {
+        let present = store.state.board.controllerSet.members
+        let outside = controllers.filter { !$0.isGone }.map(\.id).filter { !present.contains($0) }
+        var changes: [(ControllerChange, [ControllerID])] = []
+        if size > present.count {
+            changes = pairs(of: outside).map { (.add($0), present + $0) }
+        } else if size < present.count {
+            changes = pairs(of: present).map { pair in (.remove(pair), present.filter { !pair.contains($0) }) }
+        } else {
+            changes = present.flatMap { old in
+                outside.map { new in (.replace(old, with: new), present.filter { $0 != old } + [new]) }
+            }
+        }
+        return changes.filter { isSound($0.1) }.map(\.0)
+    }
+
+    private func pairs(of ids: [ControllerID]) -> [[ControllerID]] {
+        ids.indices.flatMap { first in ids[(first + 1)...].map { [ids[first], $0] } }
+    }
+
+    private func isSound(_ members: [ControllerID]) -> Bool {
+        let regions = members.compactMap { controller($0)?.region }
+        guard members.count > 1 else { return regions.allSatisfy { !setting.databaseRegions.contains($0) } }
+        return regions.allSatisfy { region in regions.count { $0 == region } <= members.count / 2 }
+    }
+}
+
+// The whole control plane is lost, and put back from a backup by people who know where customers write
+// (safety contract, 3.1 rule 8).
+extension World {
+    func loseControlPlane() {
+        controlPlaneLosses += 1
+        guard controlPlaneLosses == 1 else { return }
+        rememberWhereWritesGo()
+        store.outages += 1
+        for controller in controllers { controller.stopController() }
+    }
+
+    func restoreControlPlane(fromBackup age: Duration) {
+        controlPlaneLosses -= 1
+        guard controlPlaneLosses == 0 else { return }
+        store.outages -= 1
+        let now = Timestamp(milliseconds: 1_700_000_000_000) + scheduler.now.sinceBoot
+        store.restore(asOf: scheduler.now - age, at: now)
+        for controller in controllers { controller.startController() }
+        declareUntilItIsTaken()
+    }
+
+    /// Nothing can be decided any more. `holdfast break-glass` asks for two operators (safety contract, 3.5), who
+    /// answer for it that every other controller is off and stays off. Where there is only one controller, or its host
+    /// is off, they cannot use it.
+    func breakGlass(at id: ControllerID, declaring: Bool) {
+        guard store.outages > 0, controlPlaneLosses == 0, let survivor = controller(id), survivor.isUp,
+            store.state.board.controllerSet.everyone.contains(id), setting.founders.count > 1
+        else { return }
+        survivor.stopController()
+        if declaring { rememberWhereWritesGo() }
+        let now = Timestamp(milliseconds: 1_700_000_000_000) + scheduler.now.sinceBoot
+        // Refused in the second in which it was restored from a backup: new numbers are to be higher than all before.
+        guard store.goOn(with: id, by: ["ada", "grace"], at: now) else {
+            return survivor.startController()
+        }
+        for other in controllers where other.id != id { other.leaveForGood() }
+        store.outages = 0
+        // Earlier backups belong to controllers that no longer exist.
+        store.firstBackup = store.journal.count
+        survivor.startController()
+        if declaring { declareUntilItIsTaken() }
+    }
+
+    private func rememberWhereWritesGo() {
+        for (application, board) in store.state.board.applications where !isHeld(application) {
+            lastKnown[application] = board.assignment.region
+        }
+    }
+
+    /// The person who restored it checks repeatedly which applications still need a declaration.
+    private func declareUntilItIsTaken() {
+        scheduler.after(Self.deliberation) {
+            let held = self.setting.applications.filter { self.isHeld($0) }
+            for application in held {
+                guard let region = self.lastKnown[application] else { continue }
+                let order = OperatorCommand.declare(application: application, active: region, reason: "writes go there")
+                self.leader?.ask(order, by: "ada")
+            }
+            if !held.isEmpty || self.leader == nil { self.declareUntilItIsTaken() }
+        }
+    }
+
+    /// Long enough for a controller that does not wait to be asked to be caught at it.
+    private static var deliberation: Duration { .seconds(6) }
+
+    /// Whether a restored application still waits for the declaration of its active region.
+    func isHeld(_ application: ApplicationID) -> Bool {
+        guard let heldEpoch = store.restoration?.heldEpoch, let board = store.state.board.applications[application]
+        else {
+            return false
+        }
+        return board.assignment.epoch == heldEpoch
+    }
+}
+
+extension Fault {
+    var isLossOfControlPlane: Bool {
+        if case .controlPlaneLost = self { true } else { false }
+    }
+}
