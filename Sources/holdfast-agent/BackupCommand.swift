@@ -42,7 +42,7 @@ struct BackupTestCommand: AsyncParsableCommand {
             throw PortError(.rejected, "\(config) defines no backups \(backup)")
         }
         let queries = query + orderedQueries
-        if let test = InstanceBackupTest(
+        if let test = RDSBackupTest(
             of: definition,
             named: backup,
             queries: queries,

@@ -36,7 +36,7 @@ struct PromoteCommand: AsyncParsableCommand {
             if let place, end == nil {
                 throw PortError(.rejected, "\(place) is not a log position, such as 16/B374D848")
             }
-            if let promotion = try InstancePromotion(
+            if let promotion = try RDSPromotion(
                 of: definition,
                 named: work.database,
                 after: end,
@@ -119,7 +119,7 @@ struct RejoinCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await work.run { definition, origin, directories, environment in
-            if let rejoin = try InstanceRejoin(
+            if let rejoin = try RDSRejoin(
                 of: definition,
                 named: work.database,
                 for: origin,

@@ -48,7 +48,7 @@ import Testing
             credentialsFile: ConfiguredPath(scratch.file("credentials"))
         )
         let isCopied = region == "us-west-2"
-        let backups = InstanceBackupDefinition(
+        let backups = RDSBackupDefinition(
             instance: isCopied ? "\(instance)-replica" : instance,
             copiesOf: isCopied ? instance : nil,
             dsnFile: ConfiguredPath(scratch.file("main.dsn"))
@@ -56,10 +56,10 @@ import Testing
         return BackupDefinition(rds: SideBySide(backups, service))
     }
 
-    private func test(_ queries: String..., in region: String = "us-east-1") throws -> InstanceBackupTest {
+    private func test(_ queries: String..., in region: String = "us-east-1") throws -> RDSBackupTest {
         let directories = AgentDirectories(state: scratch.path, runtime: scratch.path)
         return try #require(
-            InstanceBackupTest(
+            RDSBackupTest(
                 of: definition(in: region),
                 named: "main",
                 queries: queries,

@@ -9,7 +9,7 @@ package struct BackupDefinition: Sendable, Codable {
     var directory: ConfiguredPath?
     var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
     /// The automated backups of an instance of Amazon RDS. They are no entries, and need none of the settings below.
-    var rds: SideBySide<InstanceBackupDefinition, AWSServiceDefinition>?
+    var rds: SideBySide<RDSBackupDefinition, AWSServiceDefinition>?
     /// Which entries count, with `*` and `?` (glob(7)); `nil` for all.
     var names: String?
     /// The directory to which the backed up server archives its log; `nil` where it does not. For a bucket, `s3` says it.

@@ -7,7 +7,7 @@ import Host
 struct BackupLooks: Sendable {
     private enum Place {
         case store(any BackupStore)
-        case instance(SideBySide<InstanceBackupDefinition, AWSServiceDefinition>)
+        case instance(SideBySide<RDSBackupDefinition, AWSServiceDefinition>)
     }
 
     private let places: [BackupName: Place]
@@ -30,7 +30,7 @@ struct BackupLooks: Sendable {
             let now = clock.wall
             return await store.look(at: now, within: limit).map { BackupJudgement($0, by: limits, at: now) }
         case .instance(let definition):
-            return await InstanceBackups(definition, over: web, within: limit).judge(by: limits, on: clock)
+            return await RDSBackups(definition, over: web, within: limit).judge(by: limits, on: clock)
         case nil:
             return .failure(BackupTrouble(message: "agent.yaml on this host defines no backups \(name)", isOurs: true))
         }

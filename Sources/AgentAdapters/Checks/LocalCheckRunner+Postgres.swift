@@ -8,7 +8,7 @@ extension LocalCheckRunner {
     func lookAtServer(_ check: AssignedCheck) async -> Observation {
         if let rds = databases.instanceWithoutLogin(check) {
             return await lookAtInstance(
-                InstanceClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout),
+                RDSClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout),
                 check
             )
         }

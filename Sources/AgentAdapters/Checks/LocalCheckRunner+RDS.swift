@@ -5,7 +5,7 @@ import Host
 // The checks `postgres` and `postgres.replication` of an instance of Amazon RDS that agents cannot log in to.
 extension LocalCheckRunner {
     /// By what RDS says of it. What RDS does not tell is no sign of a failure.
-    func lookAtInstance(_ client: InstanceClient, _ check: AssignedCheck) async -> Observation {
+    func lookAtInstance(_ client: RDSClient, _ check: AssignedCheck) async -> Observation {
         let start = ContinuousClock.now
         do throws(AWSFailure) {
             let state = try await client.state()
@@ -20,10 +20,10 @@ extension LocalCheckRunner {
     }
 
     /// By the replica's lag, which CloudWatch measures every minute.
-    func lookAtReplica(_ rds: DatabaseDefinition.Instance, _ check: AssignedCheck) async -> Observation {
+    func lookAtReplica(_ rds: DatabaseDefinition.RDS, _ check: AssignedCheck) async -> Observation {
         let (start, now) = (ContinuousClock.now, SystemTime().wall)
         do throws(AWSFailure) {
-            let state = try await InstanceClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout / 2)
+            let state = try await RDSClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout / 2)
                 .state()
             guard state.source != nil else {
                 return Observation(outcome: .passed, summary: state.summary, took: ContinuousClock.now - start)

@@ -13,9 +13,9 @@ package struct DatabaseDefinition: Sendable, Codable {
     /// How to stop, start and rebuild its server; `nil` where people do that.
     package var server: ServerDefinition?
     /// The instance of Amazon RDS that it is; its connection string may then be left out.
-    package var rds: Instance?
+    package var rds: RDS?
 
-    package typealias Instance = SideBySide<InstanceDefinition, AWSServiceDefinition>
+    package typealias RDS = SideBySide<RDSDefinition, AWSServiceDefinition>
 
     private enum CodingKeys: String, CodingKey {
         case address, server, rds

@@ -35,7 +35,7 @@ final class DatabaseLooks: Sendable {
     }
 
     /// The instance of RDS that the check looks at, where agents cannot log in to it.
-    func instanceWithoutLogin(_ check: AssignedCheck) -> DatabaseDefinition.Instance? {
+    func instanceWithoutLogin(_ check: AssignedCheck) -> DatabaseDefinition.RDS? {
         let definition = check.with["database"]?.scalarText.flatMap { definitions[DatabaseName($0)] }
         return definition?.hasPlace == false ? definition?.rds : nil
     }

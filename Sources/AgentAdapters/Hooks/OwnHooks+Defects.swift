@@ -34,7 +34,7 @@ extension OwnHooks {
     }
 
     /// Why RDS will not tell of the instance.
-    fileprivate static func defect(of client: InstanceClient, named name: DatabaseName) async -> String? {
+    fileprivate static func defect(of client: RDSClient, named name: DatabaseName) async -> String? {
         await defect { () async throws(PortError) in
             do throws(AWSFailure) { _ = try await client.state() } catch { throw PortError(error, about: "\(name)") }
         }
@@ -71,7 +71,7 @@ extension DatabaseDefinition {
         in environment: [String: String]
     ) async -> [HookName: String] {
         if let rds {
-            let client = InstanceClient(rds.own.instance, at: rds.shared, over: WebClient())
+            let client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
             if let defect = await OwnHooks.defect(of: client, named: name) {
                 return Dictionary(uniqueKeysWithValues: actions.map { ($0.hook(for: name), defect) })
             }

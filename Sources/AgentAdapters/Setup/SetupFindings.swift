@@ -64,7 +64,7 @@ extension DatabaseDefinition {
     ) async -> [SetupFinding] {
         var source: [SetupFinding] = []
         if let rds {
-            let client = InstanceClient(rds.own.instance, at: rds.shared, over: WebClient())
+            let client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
             let found = await client.finding(at: "databases.\(name)")
             source = [await sourceClient?.finding(at: "databases.\(name).rds.source")].compactMap { $0 }
             guard hasPlace, found.verdict != .error else { return [found] + source }
@@ -105,7 +105,7 @@ extension DatabaseDefinition {
     private static var patience: Duration { .seconds(5) }
 }
 
-extension InstanceClient {
+extension RDSClient {
     fileprivate func finding(at key: String) async -> SetupFinding {
         do throws(AWSFailure) { return .ok("\(key): \(try await state().summary)") } catch {
             return .error("\(key): \(error.message)")

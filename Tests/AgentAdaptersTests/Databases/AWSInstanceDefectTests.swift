@@ -19,15 +19,15 @@ struct AWSInstanceDefectTests {
             endpoint: aws.endpoint,
             credentialsFile: ConfiguredPath(scratch.file("credentials"))
         )
-        func defects(from source: InstanceDefinition.Source?) async -> [HookName: String] {
+        func defects(from source: RDSDefinition.Source?) async -> [HookName: String] {
             let database = DatabaseDefinition(
-                rds: SideBySide(InstanceDefinition(instance: "main", source: source), service)
+                rds: SideBySide(RDSDefinition(instance: "main", source: source), service)
             )
             #expect(database.actions == (source == nil ? [.promote] : [.promote, .rejoin]))
             return await OwnHooks.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
         }
         #expect(await defects(from: nil).isEmpty)
-        let lost = InstanceDefinition.Source(instance: "lost", region: "us-west-2", endpoint: aws.endpoint)
+        let lost = RDSDefinition.Source(instance: "lost", region: "us-west-2", endpoint: aws.endpoint)
         let found = await defects(from: lost)
         #expect(found.keys.map(\.rawValue) == ["postgres.rejoin.main"])
         #expect(found["postgres.rejoin.main"]?.contains("there is no instance lost in us-west-2") == true)

@@ -30,8 +30,8 @@ struct AWSInstanceEpochTests {
         try seen.raise(to: HighestSeen(application: "app", epoch: 3))
         let order = ["HOLDFAST_EXECUTION": "app-7", "HOLDFAST_APPLICATION": "app", "HOLDFAST_EPOCH": "2"]
         let promotion = try #require(
-            try InstancePromotion(
-                of: DatabaseDefinition(rds: SideBySide(InstanceDefinition(instance: "replica"), service)),
+            try RDSPromotion(
+                of: DatabaseDefinition(rds: SideBySide(RDSDefinition(instance: "replica"), service)),
                 named: "main",
                 after: nil,
                 for: HookOrigin(order),

@@ -6,9 +6,9 @@ import Ports
 import PostgreSQL
 
 /// Promotes a read replica of Amazon RDS, and waits until it takes writes.
-package struct InstancePromotion {
-    private let definition: InstanceDefinition
-    private let client: InstanceClient
+package struct RDSPromotion {
+    private let definition: RDSDefinition
+    private let client: RDSClient
     private let order: PromotionOrder
     /// `nil` where agents cannot log in to it.
     private let place: String?
@@ -41,7 +41,7 @@ package struct InstancePromotion {
             )
         }
         definition = rds.own
-        client = InstanceClient(rds.own.instance, at: rds.shared, over: WebClient())
+        client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
         order = PromotionOrder(name, for: origin, in: directories)
         place = database.hasPlace ? try database.place.connectionString(of: name, in: environment) : nil
         address = database.address
@@ -116,7 +116,7 @@ package struct InstancePromotion {
         }
     }
 
-    /// Leaves the time of the promotion, by which ``InstanceRejoin`` knows the newer one of two instances. The promotion does not wait for
+    /// Leaves the time of the promotion, by which ``RDSRejoin`` knows the newer one of two instances. The promotion does not wait for
     /// that.
     private func mark(_ state: RDSInstance.State) async {
         let tags = [RDSInstance.State.promotionTag: "\(SystemTime().wall)"]

@@ -8,9 +8,9 @@ import Ports
 /// another name, and stopped.
 ///
 /// It can be interrupted at any moment and run again: each time it looks at what there is, and does what comes next.
-package struct InstanceRejoin {
-    private let client: InstanceClient
-    private let source: InstanceClient
+package struct RDSRejoin {
+    private let client: RDSClient
+    private let source: RDSClient
     private let origin: HookOrigin?
     private let directories: AgentDirectories
     private let print: @Sendable (String) -> Void
@@ -34,7 +34,7 @@ package struct InstanceRejoin {
             let remedy = "write there which instance takes its place after a move"
             throw PortError(.rejected, "databases.\(name).rds.source is missing: \(remedy)")
         }
-        client = InstanceClient(rds.own.instance, at: rds.shared, over: WebClient())
+        client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
         self.source = source
         self.origin = origin
         self.directories = directories
@@ -45,7 +45,7 @@ package struct InstanceRejoin {
     package func run() async throws(PortError) {
         // An instance that must not be replaced need not wait for the other one.
         do throws(AWSFailure) { try requireInactive() } catch { throw PortError(error, about: name) }
-        var (wait, wasThere) = (InstanceWait(print: print), false)
+        var (wait, wasThere) = (RDSWait(print: print), false)
         while true {
             do throws(AWSFailure) {
                 guard let news = try await advance(&wasThere) else { return }

@@ -10,11 +10,11 @@ import PostgreSQL
 /// there, and deletes it. It prints its results as hooks do.
 ///
 /// It can be killed at any moment. The next test deletes the instance that is left.
-package struct InstanceBackupTest: Sendable {
+package struct RDSBackupTest: Sendable {
     private let name: BackupName
-    private let backups: InstanceBackups
+    private let backups: RDSBackups
     /// Of the instance that the test makes.
-    private let client: InstanceClient
+    private let client: RDSClient
     private let queries: [String]
     private let directories: AgentDirectories
     private let clock = SystemTime()
@@ -36,8 +36,8 @@ package struct InstanceBackupTest: Sendable {
         guard let rds = definition.rds else { return nil }
         self.name = name
         let web = WebClient()
-        backups = InstanceBackups(rds, over: web)
-        client = InstanceClient(Self.testName(of: rds.own.name), at: rds.shared, over: web)
+        backups = RDSBackups(rds, over: web)
+        client = RDSClient(Self.testName(of: rds.own.name), at: rds.shared, over: web)
         self.queries = queries
         self.directories = directories
         self.print = print
@@ -124,7 +124,7 @@ package struct InstanceBackupTest: Sendable {
             // The answer to the first try may have been lost.
             guard error.isPassing, try await found() != nil else { throw error }
         }
-        var wait = InstanceWait(print: print)
+        var wait = RDSWait(print: print)
         while true {
             let state = try await found()
             guard state?.hasFailed != true else { throw AWSFailure("the restore failed: \(state?.status ?? "")") }
@@ -190,7 +190,7 @@ package struct InstanceBackupTest: Sendable {
     }
 
     private func delete(waits: Bool) async throws(AWSFailure) {
-        var wait = InstanceWait(print: print)
+        var wait = RDSWait(print: print)
         while let left = try await found(), waits || left.status != "deleting" {
             if left.status != "deleting" {
                 do throws(AWSFailure) { _ = try await client.ask(client.instance.deleting) } catch {

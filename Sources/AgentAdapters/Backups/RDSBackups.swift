@@ -8,7 +8,7 @@ import Ports
 import PostgreSQL
 
 /// Automated backups of Amazon RDS, as agent.yaml defines them. How to reach the service stands beside it.
-package struct InstanceBackupDefinition: Sendable, Codable {
+package struct RDSBackupDefinition: Sendable, Codable {
     /// The instance that is backed up.
     var instance: String
     /// An instance of another region whose backups are copied here; `nil` where there is none. After a move they get no older, and those of
@@ -37,8 +37,8 @@ package struct InstanceBackupDefinition: Sendable, Codable {
 
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     func validate(at place: String, _ service: AWSServiceDefinition) throws(PortError) {
-        try InstanceDefinition.validate(instance, at: place)
-        if let copiesOf { try InstanceDefinition.validate(copiesOf, at: place, "copies_of") }
+        try RDSDefinition.validate(instance, at: place)
+        if let copiesOf { try RDSDefinition.validate(copiesOf, at: place, "copies_of") }
         guard service.region != nil else {
             throw PortError(.rejected, "\(place).region: write where the backups are, such as eu-west-1")
         }
@@ -61,17 +61,17 @@ package struct InstanceBackupDefinition: Sendable, Codable {
 }
 
 /// Asks for the automated backups of an instance. They are no files, so that ``BackupStore`` does not fit them.
-struct InstanceBackups: Sendable {
-    let definition: InstanceBackupDefinition
-    private let client: InstanceClient
+struct RDSBackups: Sendable {
+    let definition: RDSBackupDefinition
+    private let client: RDSClient
 
     init(
-        _ definition: SideBySide<InstanceBackupDefinition, AWSServiceDefinition>,
+        _ definition: SideBySide<RDSBackupDefinition, AWSServiceDefinition>,
         over web: WebClient,
         within limit: Duration = .seconds(60)
     ) {
         self.definition = definition.own
-        client = InstanceClient(definition.own.instance, at: definition.shared, over: web, within: limit)
+        client = RDSClient(definition.own.instance, at: definition.shared, over: web, within: limit)
     }
 
     /// Those that reach the latest moment. A name may also have belonged to several instances.

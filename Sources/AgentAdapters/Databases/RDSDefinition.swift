@@ -3,7 +3,7 @@ import HTTP
 import Ports
 
 /// An instance of Amazon RDS, as agent.yaml defines it. How to reach the service stands beside it.
-package struct InstanceDefinition: Sendable, Codable {
+package struct RDSDefinition: Sendable, Codable {
     /// Its identifier.
     var instance: String
     /// How many days its automatic backups are kept after a promotion; 7 where the file does not say.
@@ -55,7 +55,7 @@ package struct InstanceDefinition: Sendable, Codable {
 
 extension AWSServiceDefinition {
     /// How to reach RDS about the other instance.
-    func leading(to source: InstanceDefinition.Source) -> AWSServiceDefinition {
+    func leading(to source: RDSDefinition.Source) -> AWSServiceDefinition {
         var service = self
         (service.region, service.endpoint) = (source.region, source.endpoint)
         return service
@@ -64,14 +64,14 @@ extension AWSServiceDefinition {
 
 extension DatabaseDefinition {
     /// Asks about the instance that takes the place of this one after a move; `nil` where agent.yaml names none.
-    var sourceClient: InstanceClient? {
+    var sourceClient: RDSClient? {
         guard let rds, let source = rds.own.source else { return nil }
-        return InstanceClient(source.instance, at: rds.shared.leading(to: source), over: WebClient())
+        return RDSClient(source.instance, at: rds.shared.leading(to: source), over: WebClient())
     }
 }
 
 /// Asks Amazon RDS about one instance.
-struct InstanceClient: Sendable {
+struct RDSClient: Sendable {
     let instance: RDSInstance
     private let client: AWSClient
     private let limit: Duration
@@ -133,7 +133,7 @@ struct InstanceClient: Sendable {
 }
 
 /// Waits for Amazon RDS, which takes seconds for some changes and hours for others. It looks more seldom while nothing changes.
-struct InstanceWait {
+struct RDSWait {
     let print: @Sendable (String) -> Void
     private var last = ""
     private var pause = Self.shortest
