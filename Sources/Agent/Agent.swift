@@ -251,37 +251,37 @@ package actor Agent {
     private func workAt(_ fence: any Fence) async throws {
         let application = fence.description.application
         guard let queue = guarded[application] else { return }
-        var duties = Duties(memory: ports.memory)
+        var writes = PendingWrites(memory: ports.memory)
         for await order in queue.items {
-            try await carryOut(order, at: fence, duties: &duties)
+            try await carryOut(order, at: fence, writes: &writes)
         }
     }
 
     private func carryOut(
         _ order: AgentMachine.Effect,
         at fence: any Fence,
-        duties: inout Duties
+        writes: inout PendingWrites
     ) async throws {
         let application = fence.description.application
         switch order {
-        case .remember: await duties.add(order)
+        case .remember: await writes.add(order)
         case .saveLeaseForSuccessor:
-            await duties.add(order)
-            try await reportIfClosed(application, duties: &duties)
+            await writes.add(order)
+            try await reportIfClosed(application, writes: &writes)
         case .close:
             await fence.close()
-            duties.isFenceClosed = true
+            writes.isFenceClosed = true
         case .closeAgain: await closeAgain(fence)
         case .open(_, let end):
-            let isOpen = await mayLift(application, &duties) ? await fence.open(until: end) : false
+            let isOpen = await mayLift(application, &writes) ? await fence.open(until: end) : false
             logger.notice("fence lifted", metadata: ["application": "\(application)", "open": "\(isOpen)"])
             handle(.guardianTold(application, .fenceOpened(isOpen)))
         case .extend(_, let end):
             // Orders from before the fence had to close are obsolete.
             guard closingSince[application] == nil else { break }
-            let isOpen = await mayExtend(application, &duties) ? await fence.extend(until: end) : false
+            let isOpen = await mayExtend(application, &writes) ? await fence.extend(until: end) : false
             handle(.guardianTold(application, .fenceOpened(isOpen)))
-        case .carryOut(let hook): await start(hook, duties: &duties)
+        case .carryOut(let hook): await start(hook, writes: &writes)
         case .run, .send, .stopHook: break
         }
     }
@@ -303,53 +303,53 @@ package actor Agent {
         handle(.fenceClosedAgain(application, found))
     }
 
-    private func mayLift(_ application: ApplicationID, _ duties: inout Duties) async -> Bool {
+    private func mayLift(_ application: ApplicationID, _ writes: inout PendingWrites) async -> Bool {
         guard closingSince[application] == nil else { return false }
-        return await duties.areDone() || complain(of: duties, application)
+        return await writes.areDone() || complain(of: writes, application)
     }
 
     /// Where the stored lease cannot be renewed, the fence stays open all the same: a successor of this process then only finds one that
     /// ends earlier.
-    private func mayExtend(_ application: ApplicationID, _ duties: inout Duties) async -> Bool {
-        await duties.areEpochsRemembered() || complain(of: duties, application)
+    private func mayExtend(_ application: ApplicationID, _ writes: inout PendingWrites) async -> Bool {
+        await writes.areEpochsRemembered() || complain(of: writes, application)
     }
 
-    private func complain(of duties: Duties, _ application: ApplicationID) -> Bool {
+    private func complain(of writes: PendingWrites, _ application: ApplicationID) -> Bool {
         logger.error(
             "the fence closes, or stays closed: this agent cannot write its state",
-            metadata: ["application": "\(application)", "reason": "\(duties.failure)"]
+            metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
         )
         return false
     }
 
     /// The fence counts as closed once no successor of this process can find a lease to open it with: controllers then let another
     /// region write (safety contract, 3.1 rule 3). Epochs that are not on disk yet change nothing about that.
-    private func reportIfClosed(_ application: ApplicationID, duties: inout Duties) async throws {
-        guard duties.isFenceClosed else { return }
+    private func reportIfClosed(_ application: ApplicationID, writes: inout PendingWrites) async throws {
+        guard writes.isFenceClosed else { return }
         var toldAt: Instant?
-        while await !duties.areLeasesLeft() {
+        while await !writes.areLeasesLeft() {
             let now = ports.time.now.instant
             if toldAt.map({ $0 + Self.betweenComplaints <= now }) ?? true {
                 toldAt = now
                 logger.error(
                     "the fence is closed, but controllers must not be told: the old lease cannot be removed",
-                    metadata: ["application": "\(application)", "reason": "\(duties.failure)"]
+                    metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
                 )
             }
             try await ports.time.sleep(until: now + .milliseconds(100))
         }
-        duties.isFenceClosed = false
+        writes.isFenceClosed = false
         closingSince[application] = nil
         logger.notice("fenced", metadata: ["application": "\(application)"])
         handle(.guardianTold(application, .fenceClosed))
     }
 
     private func workUnguarded() async throws {
-        var duties = Duties(memory: ports.memory)
+        var writes = PendingWrites(memory: ports.memory)
         for await order in unguarded.items {
             switch order {
-            case .remember: await duties.add(order)
-            case .carryOut(let hook): await start(hook, duties: &duties)
+            case .remember: await writes.add(order)
+            case .carryOut(let hook): await start(hook, writes: &writes)
             case .stopHook(let key): await ports.hooks.stop(key)
             case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .run, .send: break
             }
@@ -357,8 +357,8 @@ package actor Agent {
     }
 
     /// The highest term and epoch that an order has shown are on disk before the order runs.
-    private func start(_ hook: HookOrder, duties: inout Duties) async {
-        guard await duties.areDone() else {
+    private func start(_ hook: HookOrder, writes: inout PendingWrites) async {
+        guard await writes.areDone() else {
             let refusal = Refusal(.unavailable, "this agent cannot write its state to disk")
             return handle(.hookEnded(HookStatus(key: hook.key, state: .refused(refusal))))
         }

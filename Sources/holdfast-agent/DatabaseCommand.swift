@@ -91,7 +91,7 @@ struct UnfenceCommand: AsyncParsableCommand {
 
     @OptionGroup var work: DatabaseWork
 
-    @Flag(help: "Do it without proof that no other server takes writes: only if you know that.")
+    @Flag(help: "Skip the check that no other server accepts writes. Use this only if you are certain.")
     var alone = false
 
     func run() async throws {

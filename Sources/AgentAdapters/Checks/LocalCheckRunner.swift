@@ -85,6 +85,7 @@ package struct LocalCheckRunner: CheckRunner {
         let start = ContinuousClock.now
         switch await dialer.connect(to: host, port: port, within: check.timeout) {
         case .success(let connection):
+            // MySQL blocks a host after too many connections that end without a log-in.
             let found = port == MySQLLogin.port ? await MySQLLogin.run(on: connection, within: check.timeout) : nil
             connection.channel.close(promise: nil)
             var figures = ["connect_ms": connection.connect.inMilliseconds]

@@ -3,10 +3,10 @@ import Domain
 import Ports
 
 /// What must be on disk before the next step may happen. A write that fails is tried again.
-struct Duties: Sendable {
+struct PendingWrites: Sendable {
     private let memory: any GuardianMemory
     private var seen: [ApplicationID: HighestSeen] = [:]
-    private var bequests: [ApplicationID: InheritedLease?] = [:]
+    private var pendingLeases: [ApplicationID: InheritedLease?] = [:]
 
     /// Why the last write that failed did.
     private(set) var failure = ""
@@ -18,7 +18,7 @@ struct Duties: Sendable {
     mutating func add(_ order: AgentMachine.Effect) async {
         switch order {
         case .remember(let newer): seen[newer.application] = newer
-        case .saveLeaseForSuccessor(let lease, let application): bequests[application] = .some(lease)
+        case .saveLeaseForSuccessor(let lease, let application): pendingLeases[application] = .some(lease)
         case .run, .send, .close, .closeAgain, .open, .extend, .carryOut, .stopHook: return
         }
         _ = await areDone()
@@ -32,27 +32,27 @@ struct Duties: Sendable {
 
     /// Returns whether the highest epochs and terms are on disk.
     mutating func areEpochsRemembered() async -> Bool {
-        await tryWriting { duties throws(PortError) in
-            for application in duties.seen.keys.sorted() {
-                if let newer = duties.seen[application] { try await duties.memory.remember(newer) }
-                duties.seen[application] = nil
+        await tryWriting { writes throws(PortError) in
+            for application in writes.seen.keys.sorted() {
+                if let newer = writes.seen[application] { try await writes.memory.remember(newer) }
+                writes.seen[application] = nil
             }
         }
     }
 
     /// Returns whether a successor finds the leases that it may go on with, and no others.
     mutating func areLeasesLeft() async -> Bool {
-        await tryWriting { duties throws(PortError) in
-            for application in duties.bequests.keys.sorted() {
-                if let lease = duties.bequests[application] {
-                    try await duties.memory.saveLeaseForSuccessor(lease, of: application)
+        await tryWriting { writes throws(PortError) in
+            for application in writes.pendingLeases.keys.sorted() {
+                if let lease = writes.pendingLeases[application] {
+                    try await writes.memory.saveLeaseForSuccessor(lease, of: application)
                 }
-                duties.bequests[application] = nil
+                writes.pendingLeases[application] = nil
             }
         }
     }
 
-    private mutating func tryWriting(_ write: (inout Duties) async throws(PortError) -> Void) async -> Bool {
+    private mutating func tryWriting(_ write: (inout PendingWrites) async throws(PortError) -> Void) async -> Bool {
         do throws(PortError) { try await write(&self) } catch {
             failure = error.message
             return false
