@@ -1,4 +1,4 @@
-import AgentAdapters
+import CloudServices
 import ConfigurationFile
 import Domain
 import FoundationEssentials

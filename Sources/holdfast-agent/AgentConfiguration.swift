@@ -1,11 +1,13 @@
 import AgentAdapters
+import AgentFile
 import ConfigurationFile
 import Domain
+import Host
 import LineTransport
 import Ports
 
-/// agent.yaml. What closes fences stands in a part of its own, which some processes read alone.
-typealias AgentConfiguration = SideBySide<AgentKeys, FencingConfiguration>
+/// agent.yaml. Its resources, and what closes fences, stand in parts of their own, which some processes read alone.
+typealias AgentConfiguration = SideBySide<AgentKeys, SideBySide<AgentResources, FencingConfiguration>>
 
 /// What only the agent itself needs of it.
 struct AgentKeys: Codable {
@@ -21,13 +23,9 @@ struct AgentKeys: Codable {
     /// The systemd unit that supervises this agent. Its settings determine the bound of a command fence.
     var unit: ConfiguredPath?
     var hooks: [HookName: HookDefinition]?
-    var databases: [DatabaseName: DatabaseDefinition]?
-    var backups: [BackupName: BackupDefinition]?
-    var parameters: [ParameterName: ParameterDefinition]?
-    var services: [ServiceName: ServiceDefinition]?
 
     private enum CodingKeys: String, CodingKey {
-        case cluster, id, region, controllers, tls, hooks, databases, backups, parameters, services, unit
+        case cluster, id, region, controllers, tls, hooks, unit
         case statusListen = "status_listen"
     }
 }
@@ -47,9 +45,11 @@ extension AgentConfiguration {
 
     /// The part that a process needs which only closes fences.
     var fencing: FencingConfiguration {
-        get { shared }
-        set { shared = newValue }
+        get { shared.shared }
+        set { shared.shared = newValue }
     }
+
+    private var resources: AgentResources { shared.own }
 
     /// Those that it names, and the usual ones beside it.
     func certificates(beside path: String) -> CertificateFiles {
@@ -103,7 +103,7 @@ extension AgentConfiguration {
 
     var databaseDefinitions: [DatabaseName: DatabaseDefinition] {
         get throws(PortError) {
-            let databases = own.databases ?? [:]
+            let databases = resources.databases ?? [:]
             for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
                 let key = "databases.\(name)"
                 try require(DatabaseAction.allCases.map { $0.hook(for: name) }, at: key)
@@ -119,7 +119,7 @@ extension AgentConfiguration {
 
     var backupDefinitions: [BackupName: BackupDefinition] {
         get throws(PortError) {
-            let backups = own.backups ?? [:]
+            let backups = resources.backups ?? [:]
             for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
                 let key = "backups.\(name)"
                 try require([name.testHook], at: key)
@@ -131,7 +131,7 @@ extension AgentConfiguration {
 
     var parameterDefinitions: [ParameterName: ParameterDefinition] {
         get throws(PortError) {
-            let parameters = own.parameters ?? [:]
+            let parameters = resources.parameters ?? [:]
             for (name, parameter) in parameters.sorted(by: { $0.key < $1.key }) {
                 let key = "parameters.\(name)"
                 try require([name.setHook], at: key)
@@ -143,7 +143,7 @@ extension AgentConfiguration {
 
     var serviceDefinitions: [ServiceName: ServiceDefinition] {
         get throws(PortError) {
-            let services = own.services ?? [:]
+            let services = resources.services ?? [:]
             for (name, service) in services.sorted(by: { $0.key < $1.key }) {
                 let key = "services.\(name)"
                 try require(ServiceAction.allCases.map { $0.hook(for: name) }, at: key)

@@ -1,6 +1,6 @@
-import AgentAdapters
 import ArgumentParser
 import ConfigurationFile
+import Databases
 import Domain
 import FoundationEssentials
 import Glibc

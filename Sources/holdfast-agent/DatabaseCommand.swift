@@ -1,6 +1,8 @@
-import AgentAdapters
+import AgentFile
+import AgentMemory
 import ArgumentParser
 import ConfigurationFile
+import Databases
 import Domain
 import FoundationEssentials
 import Glibc

@@ -1,4 +1,5 @@
 import AgentAdapters
+import AgentFile
 import Domain
 import FoundationEssentials
 import Logging

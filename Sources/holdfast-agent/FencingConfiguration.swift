@@ -1,7 +1,9 @@
 import AgentAdapters
+import AgentMemory
 import ConfigurationFile
 import Domain
 import FoundationEssentials
+import Host
 import Logging
 import Ports
 

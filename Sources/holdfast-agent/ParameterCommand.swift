@@ -1,4 +1,3 @@
-import AgentAdapters
 import ArgumentParser
 import ConfigurationFile
 import Domain

@@ -1,5 +1,5 @@
-import AgentAdapters
 import ArgumentParser
+import CloudServices
 import ConfigurationFile
 import Domain
 import FoundationEssentials

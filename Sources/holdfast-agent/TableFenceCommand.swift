@@ -1,8 +1,8 @@
-import AgentAdapters
 import ArgumentParser
 import ConfigurationFile
 import Domain
 import FoundationEssentials
+import Host
 import Ports
 import PostgreSQL
 

@@ -1,5 +1,6 @@
 import Agent
 import AgentAdapters
+import AgentMemory
 import ConfigurationFile
 import Domain
 import Host

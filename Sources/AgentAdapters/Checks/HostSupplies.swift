@@ -1,3 +1,5 @@
+import AgentFile
+import AgentMemory
 import Domain
 import Ports
 import PostgreSQL

@@ -1,3 +1,4 @@
+import Databases
 import Domain
 
 extension LocalCheckRunner {

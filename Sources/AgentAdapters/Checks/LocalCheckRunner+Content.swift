@@ -1,4 +1,5 @@
 import AWS
+import CloudServices
 import Domain
 import Host
 

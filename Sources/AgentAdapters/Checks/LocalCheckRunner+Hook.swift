@@ -1,4 +1,5 @@
 import Domain
+import Host
 
 extension LocalCheckRunner {
     /// Runs a command of agent.yaml as a check, by the rules of monitoring plugins: exit code 0 is good, 1 good with a

@@ -1,4 +1,7 @@
 import AWS
+import AgentFile
+import CloudServices
+import Databases
 import Domain
 import Host
 

@@ -1,4 +1,6 @@
 import AWS
+import AgentFile
+import CloudServices
 import Domain
 import Host
 import Ports

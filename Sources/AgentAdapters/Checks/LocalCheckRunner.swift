@@ -1,3 +1,5 @@
+import AgentFile
+import Databases
 import Domain
 import HTTP
 import Ports

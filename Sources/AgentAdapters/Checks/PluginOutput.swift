@@ -1,3 +1,4 @@
+import Host
 import Synchronization
 
 /// What a monitoring plugin prints: a line for people and, after a `|`, performance data

@@ -1,6 +1,7 @@
 import ConfigurationFile
 import Domain
 import Glibc
+import Host
 import Logging
 import Ports
 

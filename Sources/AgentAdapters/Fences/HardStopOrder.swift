@@ -42,10 +42,3 @@ struct HardStopOrder {
         }
     }
 }
-
-/// Why a hard stop did not end writing.
-struct HardStopFailure: Error, Hashable, CustomStringConvertible {
-    let description: String
-
-    init(_ description: String) { self.description = description }
-}

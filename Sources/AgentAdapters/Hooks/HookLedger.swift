@@ -1,6 +1,7 @@
 import Domain
 import FoundationEssentials
 import Glibc
+import Host
 import Ports
 
 /// Stores on disk which hooks were started and how they ended, one file for each order, so that none runs twice.

@@ -1,4 +1,5 @@
 import Domain
+import Host
 import Synchronization
 
 /// Cuts the output of a hook into lines, passes them on within limits, keeps the last ones, and collects its outputs.

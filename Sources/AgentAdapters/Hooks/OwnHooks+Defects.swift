@@ -1,4 +1,7 @@
 import AWS
+import AgentFile
+import CloudServices
+import Databases
 import Domain
 import HTTP
 import Host
@@ -112,5 +115,27 @@ extension ParameterDefinition {
         let known = await OwnThread.run { defect() }
         guard known == nil, parameterStore != nil else { return known }
         return await OwnHooks.defect { () async throws(PortError) in _ = try await place.has("") }
+    }
+}
+
+extension ServerDefinition {
+    /// How clients can go on writing to the server while the fence is closed; `nil` where no way is known.
+    ///
+    /// - Throws: where the server does not tell.
+    fileprivate func gap(
+        in fence: FenceDefinition,
+        of place: String,
+        named name: DatabaseName
+    ) throws(PostgresFailure) -> String? {
+        guard fence.kind == .nftables, let ports = fence.ports,
+            let open = try ServerState.openPort(of: place, within: .seconds(5)), !ports.contains(open),
+            // Of a server in a container, clients know the published port.
+            let known = try? ConnectionString(place).port, !ports.contains(known)
+        else { return nil }
+        let closed = ports.map(String.init).joined(separator: ", ")
+        return """
+            the server of database \(name) takes connections on port \(open), and the fence closes \(closed) only: clients could go on \
+            writing there; add \(open) to fences.\(application).ports in agent.yaml, then restart the agent
+            """
     }
 }

@@ -1,5 +1,7 @@
+import AgentFile
 import ConfigurationFile
 import Domain
+import Host
 
 /// The agent's own actions are hooks like any other: each runs this same program with its name. So it has a ledger, a
 /// time limit and an inspection, can be ended at any time, and outlives the agent.

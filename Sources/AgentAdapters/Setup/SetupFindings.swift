@@ -1,9 +1,13 @@
 import AWS
+import AgentFile
+import CloudServices
 import ConfigurationFile
+import Databases
 import Domain
+import HTTP
+import Host
 import Ports
 import PostgreSQL
-import HTTP
 
 // What `--check` finds out about the parts of agent.yaml. All of them only look.
 

@@ -1,3 +1,4 @@
+import AgentMemory
 import Domain
 import Host
 import Logging

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import Host
 
 /// The settings that systemd has in force are the ones that count: `systemctl edit` changes them without touching the
 /// unit's own file.

@@ -1,3 +1,5 @@
+import Host
+
 /// The `[Service]` section of a systemd unit file (systemd.service(5), systemd.syntax(7)).
 package struct ServiceUnit: Hashable, Sendable {
     private var settings: [String: [String]] = [:]
@@ -63,13 +65,4 @@ struct TimeSpan {
         "h": .seconds(3600), "hr": .seconds(3600), "hour": .seconds(3600), "hours": .seconds(3600),
         "d": .seconds(86_400), "day": .seconds(86_400), "days": .seconds(86_400),
     ]
-}
-
-extension StringProtocol {
-    /// Without white space at either end.
-    package var trimmed: String {
-        var text = self[...].drop(while: \.isWhitespace)
-        while text.last?.isWhitespace == true { text.removeLast() }
-        return String(text)
-    }
 }

@@ -1,0 +1,56 @@
+import ConfigurationFile
+import Ports
+
+/// Backups of this region, as agent.yaml defines them. Plans use their name only.
+package struct BackupDefinition: Sendable, Codable {
+    /// Exactly one of these says where they are kept. Every entry there is one backup.
+    package var directory: ConfiguredPath?
+    package var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
+    /// The automated backups of an instance of Amazon RDS. They are no entries, and need none of the settings below.
+    package var rds: SideBySide<RDSBackupDefinition, AWSServiceDefinition>?
+    /// Which entries count, with `*` and `?` (glob(7)); `nil` for all.
+    package var names: String?
+    /// The directory to which the backed up server archives its log; `nil` where it does not. For a bucket, `s3` says it.
+    package var log: ConfiguredPath?
+    /// How to test a restore; `nil` where that is not configured.
+    package var restore: RestoreDefinition?
+}
+
+extension BackupDefinition {
+    /// Refuses settings that contradict each other, or that name no place.
+    ///
+    /// - Parameter key: where agent.yaml defines it.
+    /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
+    package func validate(at key: String) throws(PortError) {
+        guard [directory != nil, s3 != nil, rds != nil].count(where: { $0 }) == 1 else {
+            throw PortError(.rejected, "\(key): write one of directory, s3 or rds")
+        }
+        if let rds {
+            guard names == nil, log == nil, restore == nil else {
+                throw PortError(.rejected, "\(key): names, log and restore are for files; remove them beside rds")
+            }
+            return try rds.own.validate(at: "\(key).rds", rds.shared)
+        }
+        guard let s3 else { return }
+        guard log == nil else {
+            throw PortError(.rejected, "\(key).log: is a directory; write a prefix in the bucket as s3.log")
+        }
+        try s3.shared.validate(at: "\(key).s3")
+        try s3.own.validate(at: "\(key).s3")
+    }
+}
+
+/// Where, and as which user, a backup of PostgreSQL is restored to test it.
+package struct RestoreDefinition: Hashable, Sendable, Codable {
+    /// A directory with room for one restored copy.
+    package var scratch: ConfiguredPath
+    /// The directory of PostgreSQL's programs.
+    package var programs: ConfiguredPath
+    /// The user that reads the backups and runs the server. The superuser in the server has the same name.
+    var user: String?
+    /// The database in which the queries run.
+    var database: String?
+
+    package var owner: String { user ?? "postgres" }
+    package var queried: String { database ?? "postgres" }
+}

@@ -1,0 +1,41 @@
+import Domain
+import FoundationEssentials
+import Host
+
+/// Where an agent keeps its state.
+package struct AgentDirectories: Hashable, Sendable {
+    /// On a disk that keeps it over reboots (systemd's `StateDirectory=`).
+    package var state: String
+    /// On a file system that a reboot empties (systemd's `RuntimeDirectory=` with `RuntimeDirectoryPreserve=yes`).
+    package var runtime: String
+
+    /// The usual ones are those that the agent's unit makes.
+    package init(state: String = "/var/lib/holdfast/agent", runtime: String = "/run/holdfast/agent") {
+        self.state = state
+        self.runtime = runtime
+    }
+
+    /// Whether an agent works in them now. Unlike an agent that starts, this takes no lock.
+    package var areInUse: Bool {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: runtime)) ?? []
+        return names.contains { $0.hasPrefix(Self.processPrefix) && ProcessLock.isHeldByAnother("\(runtime)/\($0)") }
+    }
+
+    /// The definitions of the fences in force, for a process that closes them later. No disk may hold that up after the death of an
+    /// agent; one that boots needs them from a disk.
+    package func fencesFile(atBoot isAtBoot: Bool) -> String { "\(isAtBoot ? state : runtime)/fences.json" }
+
+    /// Process number, and highest epochs and terms.
+    var seenFile: String { "\(state)/guardian.json" }
+    /// Locked by the agent as long as it lives, so that only one runs at a time.
+    var agentLock: String { "\(runtime)/agent.lock" }
+    /// Locked by one agent process as long as it lives, so that readers of its leases know that it does.
+    package func processLock(_ process: ProcessNumber) -> String { "\(runtime)/\(Self.processPrefix)\(process).lock" }
+    /// The lease on an application.
+    package func leaseFile(_ application: ApplicationID) -> String { "\(runtime)/\(application)\(Self.leaseSuffix)" }
+    /// Locked while the fence that a dead agent left is being closed, and while a successor takes it over.
+    package func takeoverLock(_ application: ApplicationID) -> String { "\(runtime)/\(application).takeover" }
+
+    static let leaseSuffix = ".lease"
+    private static let processPrefix = "process-"
+}

@@ -1,0 +1,31 @@
+import Domain
+import Ports
+
+/// On whose behalf a command runs, from the environment of a hook.
+package struct HookOrigin: Hashable, Sendable {
+    package var execution: ExecutionID
+    package var application: ApplicationID
+    package var epoch: Epoch
+    /// Whether it concerns one region only, and moves nothing to another.
+    package var isInPlace: Bool
+
+    /// `nil` where a person runs it by hand.
+    package init?(_ environment: [String: String]) {
+        guard let execution = environment["HOLDFAST_EXECUTION"], let application = environment["HOLDFAST_APPLICATION"],
+            let epoch = environment["HOLDFAST_EPOCH"].flatMap({ UInt64($0) })
+        else { return nil }
+        self.execution = ExecutionID(execution)
+        self.application = ApplicationID(application)
+        self.epoch = Epoch(epoch)
+        isInPlace =
+            environment["HOLDFAST_SOURCE"] != nil && environment["HOLDFAST_SOURCE"] == environment["HOLDFAST_TARGET"]
+    }
+
+    /// - Throws: ``PortError/Code/rejected`` where another epoch has begun since the order.
+    package func requireCurrentEpoch(in directories: AgentDirectories) throws(PortError) {
+        let newest = try HighestSeenFile.epoch(of: application, in: directories)
+        guard newest <= epoch else {
+            throw PortError(.rejected, "epoch \(newest) has begun, and the order is of epoch \(epoch)")
+        }
+    }
+}

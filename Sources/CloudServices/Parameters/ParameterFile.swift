@@ -1,0 +1,137 @@
+import Glibc
+import Host
+import Ports
+
+/// A file in which applications read a parameter. It is the only line or, where a key is named, the value of that key.
+struct ParameterFile: ParameterPlace {
+    private let path: String
+    private let key: String?
+
+    /// - Parameters:
+    ///   - path: the file.
+    ///   - key: the name before the `=`, in a file of such lines; `nil` where the file contains only the value.
+    init(_ path: String, key: String?) {
+        self.path = path
+        self.key = key
+    }
+
+    func defect() -> String? {
+        do throws(PortError) {
+            _ = try read()
+            return nil
+        } catch {
+            return error.message
+        }
+    }
+
+    /// The file keeps its other contents, its owner and its permissions.
+    func set(to value: String) throws(PortError) {
+        let old = try read()
+        let file = try FileForOthers(path)
+        guard let key else {
+            if let name = Assignment.name(in: old), !value.hasPrefix("\(name)=") {
+                throw PortError(.rejected, "\(path) says \(name)=…: \(Self.remedy(name))")
+            }
+            return try file.replace(with: Array("\(value)\n".utf8))
+        }
+        var lines = Self.lines(of: old)
+        for (place, line) in lines.enumerated() {
+            guard let assignment = Assignment(line, of: key) else { continue }
+            guard let changed = assignment.line(with: value) else {
+                let remedy = "write the value of \(key) there once in 'single quotes', on one line"
+                throw PortError(.rejected, "\(path): the new value does not fit into its quotes; \(remedy)")
+            }
+            lines[place] = changed
+        }
+        try file.replace(with: Array(lines.joined(separator: "\n").utf8))
+    }
+
+    func has(_ value: String) throws(PortError) -> Bool {
+        let text = try read()
+        guard let key else { return text == "\(value)\n" }
+        return Self.lines(of: text).compactMap { Assignment($0, of: key) }.allSatisfy {
+            $0.isWhole && $0.value == value
+        }
+    }
+
+    /// The text, if it contains the parameter as configured.
+    private func read() throws(PortError) -> String {
+        guard let bytes = TextFile.bytes(path, atMost: Self.longest + 1) else {
+            let remedy = "create it once, readable by the application"
+            throw PortError(.rejected, "\(path) cannot be read: \(errorText(errno)); \(remedy)")
+        }
+        // A file that cannot be read to its end, or as text, could not be written back.
+        guard bytes.count <= Self.longest, let text = String(validating: bytes, as: UTF8.self) else {
+            throw PortError(.rejected, "\(path) is not a text file of at most 1 MiB")
+        }
+        if let key {
+            guard Self.lines(of: text).contains(where: { Assignment($0, of: key) != nil }) else {
+                throw PortError(.rejected, "\(path) has no line \(key)=…: write it once, as the application reads it")
+            }
+        } else if text.split(whereSeparator: \.isNewline).count > 1 {
+            let cause = "\(path) has several lines, and all but the value would be lost"
+            throw PortError(.rejected, "\(cause): \(Self.remedy("NAME"))")
+        }
+        return text
+    }
+
+    /// Compares bytes: for a `String`, the line end of Windows is a single character.
+    private static func lines(of text: String) -> [String] {
+        text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { String(Substring($0)) }
+    }
+
+    private static func remedy(_ name: some StringProtocol) -> String {
+        "name the one to change, {file: …, key: \(name)}, or a file for this value alone"
+    }
+
+    private static let longest = 1 << 20
+}
+
+/// A line `NAME=value` of a shell, of systemd's `EnvironmentFile` or of an `.env` file.
+struct Assignment {
+    let value: String
+    /// Whether the value ends on its line, and has no quote in it.
+    let isWhole: Bool
+    private let before: Substring
+    private let after: Substring
+    private let quote: Character?
+
+    /// `nil` for a line that does not set the key.
+    init?(_ line: String, of key: String) {
+        var rest = line[...].drop(while: \.isWhitespace)
+        if rest.hasPrefix("export ") { rest = rest.dropFirst(7).drop(while: \.isWhitespace) }
+        guard rest.hasPrefix(key) else { return nil }
+        rest = rest.dropFirst(key.count).drop(while: \.isWhitespace)
+        guard rest.first == "=" else { return nil }
+        rest = rest.dropFirst().drop(while: \.isWhitespace)
+        if let quote = rest.first, quote == "\"" || quote == "'", let end = rest.dropFirst().firstIndex(of: quote) {
+            self.quote = quote
+            value = String(rest[rest.index(after: rest.startIndex)..<end])
+            before = line[...rest.startIndex]
+            after = rest[end...]
+            isWhole = after.dropFirst().wholeMatch(of: /\s*(#.*)?\s*/) != nil
+        } else {
+            quote = nil
+            isWhole = rest.first != "\"" && rest.first != "'"
+            let end = rest.firstRange(of: /\s+(#.*)?$/)?.lowerBound ?? rest.endIndex
+            value = String(rest[..<end])
+            before = line[..<rest.startIndex]
+            after = rest[end...]
+        }
+    }
+
+    /// The line with another value and everything else unchanged; `nil` for a value that would need other quotes.
+    func line(with value: String) -> String? {
+        guard isWhole else { return nil }
+        let special =
+            switch quote {
+            case "'"?: "'"
+            case "\""?: "\"\\$`"
+            case _: " \t\"'\\$`#&;|<>()"
+            }
+        return value.contains(where: { special.contains($0) }) ? nil : "\(before)\(value)\(after)"
+    }
+
+    /// The variable that a single line sets, in the usual capitals; connection strings begin with small letters.
+    static func name(in text: String) -> Substring? { text.prefixMatch(of: /(?:export )?([A-Z][A-Z0-9_]*)=/)?.1 }
+}

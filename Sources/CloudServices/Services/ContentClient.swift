@@ -1,0 +1,141 @@
+import AWS
+import AgentFile
+import Domain
+import HTTP
+import Host
+import Ports
+
+/// Asks a bucket for a step on its objects. As many tasks as like may do so at a time.
+package struct ContentClient: Sendable {
+    package let bucket: S3Bucket
+    private let client: AWSClient
+    private let deadline: Instant?
+    private let turns = Turns(of: ContentClient.mostAtOnce)
+
+    /// - Parameters:
+    ///   - name: the bucket's.
+    ///   - service: how to reach it.
+    ///   - deadline: when to give up; `nil` for work that may take hours.
+    init(_ name: String, at service: AWSServiceDefinition, until deadline: Instant? = nil) {
+        self.deadline = deadline
+        bucket = S3Bucket(name, region: service.regionCode, endpoint: service.origin)
+        client = service.makeClient(of: "s3", over: WebClient())
+    }
+
+    /// Sends a request, and repeats it for minutes while the bucket is busy: S3 takes that long to get used to many requests.
+    ///
+    /// - Parameters:
+    ///   - request: the request, not signed yet.
+    ///   - longest: how long the answer may be.
+    /// - Returns: the answer.
+    /// - Throws: why there is none.
+    package func ask(_ request: AWSRequest, longest: Int = 1 << 20) async throws(AWSFailure) -> WebAnswer {
+        await turns.take()
+        defer { turns.giveBack() }
+        let clock = SystemTime()
+        let end = clock.instant + Self.patience
+        while true {
+            let attempt = clock.instant + Self.longestAnswer * 3
+            let last = min(deadline ?? attempt, attempt)
+            guard clock.instant < last else { throw AWSFailure("there was no time for all of it", isOurs: true) }
+            do throws(AWSFailure) {
+                return try await client.answer(
+                    to: request,
+                    longest: longest,
+                    within: Self.longestAnswer,
+                    until: last,
+                    refusal: refusal
+                )
+            } catch {
+                guard error.isPassing, clock.instant < end else { throw error }
+            }
+        }
+    }
+
+    /// Sends a request that S3 begins to answer before it is done: what fails on its way has status 200 all the same, and may succeed
+    /// when it is asked for again.
+    func askWithPatience(_ request: AWSRequest) async throws(AWSFailure) -> [UInt8] {
+        var answer = try await ask(request).body
+        for _ in 1..<Self.mostTries where S3VersionPage.isError(answer) { answer = try await ask(request).body }
+        guard !S3VersionPage.isError(answer) else { throw AWSFailure(status: 200, answer, region: nil, from: bucket) }
+        return answer
+    }
+
+    /// Asks whether the bucket is there. This and the next one have no patience.
+    func look() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }
+
+    /// Refuses a bucket that keeps no versions.
+    func requireVersions() async throws(AWSFailure) {
+        let answer = try await client.ask(bucket.readingVersioning, refusal: refusal)
+        guard S3VersionPage.areKept(answer) else {
+            throw AWSFailure("the bucket keeps no versions, so that nothing can be restored: enable its versioning")
+        }
+    }
+
+    /// Reads the list of all versions, each page while the one before is used, so that memory does not grow with the bucket.
+    ///
+    /// - Parameters:
+    ///   - prefix: the beginning of the keys.
+    ///   - take: receives a page, and returns whether it wants more.
+    /// - Throws: why the list is incomplete, and what `take` throws.
+    func forEachPage(
+        of prefix: String,
+        _ take: (S3VersionPage) async throws(AWSFailure) -> Bool
+    ) async throws(AWSFailure) {
+        guard var page = try await page(of: prefix, from: nil).get() else { return }
+        while true {
+            let position = page.next
+            async let next = position == nil ? .success(nil) : self.page(of: prefix, from: position)
+            guard try await take(page), let following = try await next.get() else { return }
+            page = following
+        }
+    }
+
+    /// Reads the list of objects that are there, by their keys in the order of UTF-8.
+    ///
+    /// - Parameter take: receives the newest version of each.
+    /// - Throws: why the list is incomplete, and what `take` throws.
+    func forEachObject(
+        _ take: (S3VersionPage.Version) async throws(AWSFailure) -> Void
+    ) async throws(AWSFailure) {
+        var key: String?
+        try await forEachPage(of: "") { page throws(AWSFailure) in
+            for version in page.versions where !(key.map { $0.utf8.elementsEqual(version.key.utf8) } ?? false) {
+                key = version.key
+                if !version.isDeletion { try await take(version) }
+            }
+            return true
+        }
+    }
+
+    private func page(
+        of prefix: String,
+        from position: S3VersionPage.Position?
+    ) async -> Result<S3VersionPage?, AWSFailure> {
+        do throws(AWSFailure) {
+            let answer = try await ask(bucket.versions(of: prefix, from: position), longest: Self.longestPage).body
+            guard let page = S3VersionPage(answer) else { throw AWSFailure("the answer is not a list of versions") }
+            return .success(page)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    private func refusal(_ answer: WebAnswer) -> AWSFailure {
+        AWSFailure(
+            status: answer.status ?? 0,
+            answer.body,
+            region: answer.header("x-amz-bucket-region"),
+            from: bucket,
+            needing: "the rights for s3.restore (guide, aws.md)"
+        )
+    }
+
+    static let mostAtOnce = 64
+    private static let mostTries = 4
+    /// Copying 5 GB takes a while.
+    private static let longestAnswer = Duration.seconds(60)
+    private static let patience = Duration.seconds(120)
+    /// 1000 keys, each of 1 KiB in the form `%XY`, with their versions.
+    private static let longestPage = 8 << 20
+}

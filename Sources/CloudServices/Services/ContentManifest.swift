@@ -1,0 +1,161 @@
+import AWS
+import Domain
+
+/// A list of what a bucket had at one time. It is an object itself: a line for each object, in the order of their keys.
+///
+/// A million objects make 100 MB, so it is written in parts and read by ranges.
+package struct ContentManifest: Sendable {
+    /// The newest version of one object.
+    struct Entry: Hashable, Sendable {
+        let key: String
+        let version: String
+        let modified: Timestamp
+        let bytes: Int64
+        let tag: String
+    }
+
+    /// The bucket that has it.
+    let client: ContentClient
+    let key: String
+
+    /// Its key, where agent.yaml names none.
+    static let usualKey = ".holdfast/manifest"
+    private static let head = "holdfast manifest 1"
+    /// Of each part and range, in bytes.
+    private static let piece: Int64 = 8 << 20
+
+    // MARK: Writing
+
+    /// Writes down the objects of a bucket, without the manifest itself. The one before stays until this is complete.
+    ///
+    /// - Parameter content: the bucket.
+    /// - Returns: how many objects there are.
+    /// - Throws: why it is not written.
+    func write(_ content: ContentClient) async throws(AWSFailure) -> Int {
+        let beginning = try await client.ask(S3Upload.beginning(key, in: client.bucket)).body
+        guard let upload = S3Upload(of: key, in: client.bucket, beginning) else {
+            throw AWSFailure("the answer names no upload")
+        }
+        do throws(AWSFailure) {
+            var (text, tags, count) = (Array("\(Self.head)\n".utf8), [String](), 0)
+            try await content.forEachObject { object throws(AWSFailure) in
+                guard !isSelf(object.key, in: content) else { return }
+                count += 1
+                text += Entry(object).line.utf8
+                guard text.count >= Self.piece else { return }
+                tags.append(try await send(text, as: tags.count + 1, of: upload))
+                text.removeAll(keepingCapacity: true)
+            }
+            if !text.isEmpty { tags.append(try await send(text, as: tags.count + 1, of: upload)) }
+            _ = try await client.askWithPatience(upload.completing(tags))
+            return count
+        } catch {
+            _ = try? await client.ask(upload.aborting)
+            throw error
+        }
+    }
+
+    private func send(_ text: [UInt8], as part: Int, of upload: S3Upload) async throws(AWSFailure) -> String {
+        guard let tag = try await client.ask(upload.sending(text, as: part)).header("etag") else {
+            throw AWSFailure("the answer has no tag of part \(part)")
+        }
+        return tag
+    }
+
+    func isSelf(_ key: String, in content: ContentClient) -> Bool {
+        key == self.key && content.bucket == client.bucket
+    }
+
+    // MARK: Reading
+
+    /// Reads its entries one after the other.
+    struct Reader {
+        private let manifest: ContentManifest
+        private var text: [UInt8] = []
+        private var position = 0
+        private var read: Int64 = 0
+        private var bytes: Int64 = 0
+        /// Of the whole object, so that all ranges are of the same.
+        private var tag = ""
+
+        /// - Throws: why it cannot be read.
+        init(_ manifest: ContentManifest) async throws(AWSFailure) {
+            self.manifest = manifest
+            do throws(AWSFailure) { try await readMore() } catch {
+                var failure = error
+                failure.message = "its manifest \(manifest.key) cannot be read: \(error.message)"
+                throw failure
+            }
+            guard try await nextLine().map({ $0.elementsEqual(ContentManifest.head.utf8) }) == true else {
+                throw AWSFailure("\(manifest.key) is no manifest that this version knows")
+            }
+        }
+
+        /// The next entry; `nil` at the end.
+        ///
+        /// - Throws: why the rest cannot be read.
+        mutating func next() async throws(AWSFailure) -> Entry? {
+            guard let line = try await nextLine() else { return nil }
+            guard let entry = Entry(line) else { throw AWSFailure("a line of \(manifest.key) is damaged") }
+            return entry
+        }
+
+        private mutating func nextLine() async throws(AWSFailure) -> ArraySlice<UInt8>? {
+            while true {
+                if let end = text[position...].firstIndex(of: UInt8(ascii: "\n")) {
+                    defer { position = end + 1 }
+                    return text[position..<end]
+                }
+                guard read < bytes else {
+                    guard position == text.count else { throw AWSFailure("\(manifest.key) ends within a line") }
+                    return nil
+                }
+                try await readMore()
+            }
+        }
+
+        private mutating func readMore() async throws(AWSFailure) {
+            let range = read..<(read + ContentManifest.piece)
+            let request = manifest.client.bucket.read(manifest.key, range, of: tag.isEmpty ? nil : tag)
+            let answer = try await manifest.client.ask(request, longest: Int(ContentManifest.piece))
+            guard let total = answer.header("content-range")?.split(separator: "/").last.flatMap({ Int64($0) }) else {
+                throw AWSFailure("the answer does not say how long \(manifest.key) is")
+            }
+            (bytes, tag) = (total, answer.header("etag") ?? "")
+            read += Int64(answer.body.count)
+            text = Array(text[position...]) + answer.body
+            position = 0
+        }
+    }
+}
+
+extension ContentManifest.Entry {
+    init(_ version: S3VersionPage.Version) {
+        self.init(
+            key: version.key,
+            version: version.id,
+            modified: version.modified,
+            bytes: version.bytes,
+            tag: version.tag
+        )
+    }
+
+    fileprivate var line: String {
+        "\(AWSRequest.encode(key))\t\(version)\t\(modified.milliseconds)\t\(bytes)\t\(tag)\n"
+    }
+
+    fileprivate init?(_ line: ArraySlice<UInt8>) {
+        let fields = line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false)
+            .map { String(decoding: $0, as: UTF8.self) }
+        guard fields.count == 5, let key = S3Page.decode(fields[0]), let modified = Int64(fields[2]),
+            let bytes = Int64(fields[3])
+        else { return nil }
+        self.init(
+            key: key,
+            version: fields[1],
+            modified: Timestamp(milliseconds: modified),
+            bytes: bytes,
+            tag: fields[4]
+        )
+    }
+}

@@ -1,0 +1,100 @@
+import AWS
+import AgentFile
+import Domain
+import HTTP
+import Ports
+
+/// Leads the alias of a Lambda function to an earlier version. The alias itself tells which step has done it last, so that another
+/// try, also of another agent, does not go back once more.
+struct FunctionRollback: ServiceWork {
+    private let function: LambdaFunction
+    private let alias: String
+    private let client: AWSClient
+    private let order: ServiceOrder
+
+    init(of name: String, alias: String, at service: AWSServiceDefinition, by order: ServiceOrder) {
+        function = LambdaFunction(name, in: service.regionCode, endpoint: service.origin)
+        self.alias = alias
+        client = service.makeClient(of: "lambda", over: WebClient())
+        self.order = order
+    }
+
+    func run() async throws(PortError) {
+        do throws(AWSFailure) {
+            let present = try await look()
+            guard !isMarked(present) else { return tell(present) }
+            let version: String
+            if let wanted = order.settings["version"] {
+                version = wanted
+            } else {
+                version = try await previous(of: present)
+            }
+            var change = present
+            change.version = version
+            change.description = "\(mark)from version \(present.version)"
+            // All calls go to that one version.
+            change.routing = LambdaFunction.Alias.Routing()
+            do throws(AWSFailure) {
+                _ = try await client.ask(function.leading(alias: alias, to: change), refusal: refusal)
+            } catch {
+                // It may have been done although the answer was lost.
+                guard isMarked(try await look()) else { throw error }
+            }
+            tell(change)
+        } catch {
+            throw PortError(error, about: "\(function.name):\(alias)")
+        }
+    }
+
+    func isDone() async throws(PortError) -> Bool? {
+        do throws(AWSFailure) {
+            let present = try await look()
+            if isMarked(present) { tell(present) }
+            return isMarked(present)
+        } catch {
+            throw PortError(error, about: "\(function.name):\(alias)")
+        }
+    }
+
+    func rehearse() async throws(PortError) {
+        do throws(AWSFailure) { _ = try await previous(of: try await look()) } catch {
+            throw PortError(error, about: "\(function.name):\(alias)")
+        }
+    }
+
+    private func look() async throws(AWSFailure) -> LambdaFunction.Alias {
+        try LambdaFunction.read(try await client.ask(function.reading(alias: alias), refusal: refusal))
+    }
+
+    /// The newest version that is older than the present one.
+    private func previous(of alias: LambdaFunction.Alias) async throws(AWSFailure) -> String {
+        guard let present = Int(alias.version) else {
+            throw AWSFailure("the alias leads to \(alias.version), which has no version before it: publish versions")
+        }
+        var (newest, marker) = (Int?.none, String?.none)
+        repeat {
+            let answer = try await client.ask(function.versions(from: marker), refusal: refusal)
+            let page: LambdaFunction.Versions = try LambdaFunction.read(answer)
+            let older = page.versions.compactMap { Int($0.version) }.filter { $0 < present }
+            newest = (older + (newest.map { [$0] } ?? [])).max()
+            marker = page.next
+        } while marker?.isEmpty == false
+        guard let newest else {
+            throw AWSFailure("there is no version before \(present): it was deleted, or this is the first")
+        }
+        return "\(newest)"
+    }
+
+    private var mark: String { "rolled back by Holdfast (\(order.mark)) " }
+
+    private func isMarked(_ alias: LambdaFunction.Alias) -> Bool { alias.description?.hasPrefix(mark) == true }
+
+    private func tell(_ alias: LambdaFunction.Alias) {
+        order.print("::output version=\(alias.version)")
+        order.print("::output summary=\(function.name):\(self.alias) is version \(alias.version)")
+    }
+
+    private func refusal(_ answer: WebAnswer) -> AWSFailure {
+        function.refusal(status: answer.status ?? 0, answer.body, type: answer.header("x-amzn-errortype"))
+    }
+}

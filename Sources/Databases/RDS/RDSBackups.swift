@@ -1,0 +1,96 @@
+import AWS
+import AgentFile
+import ConfigurationFile
+import Domain
+import Glibc
+import HTTP
+import Host
+import Ports
+import PostgreSQL
+
+/// Asks for the automated backups of an instance. They are no files, so that ``BackupStore`` does not fit them.
+struct RDSBackups: Sendable {
+    let definition: RDSBackupDefinition
+    private let client: RDSClient
+
+    init(
+        _ definition: SideBySide<RDSBackupDefinition, AWSServiceDefinition>,
+        over web: WebClient,
+        within limit: Duration = .seconds(60)
+    ) {
+        self.definition = definition.own
+        client = RDSClient(definition.own.instance, at: definition.shared, over: web, within: limit)
+    }
+
+    /// Those that reach the latest moment. A name may also have belonged to several instances.
+    ///
+    /// - Throws: why that is unknown.
+    func newest() async throws(AWSFailure) -> RDSBackup? {
+        let all = try await client.pages(client.instance.readingBackups, client.instance.backups)
+        return all.filter { definition.names.contains($0.instance) }.max {
+            ($0.latest?.milliseconds ?? 0) < ($1.latest?.milliseconds ?? 0)
+        }
+    }
+
+    /// How they are, or why that is unknown.
+    func judge(by limits: BackupLimits, on clock: SystemTime) async -> Result<BackupJudgement, BackupTrouble> {
+        do throws(AWSFailure) {
+            guard let backup = try await newest() else {
+                let remedy = "turn on its automated backups, or copy them here"
+                return .success(
+                    BackupJudgement(
+                        "there is no backup of \(definition.names.joined(separator: " or ")) in \(client.instance.region): \(remedy)"
+                    )
+                )
+            }
+            guard let earliest = backup.earliest, let latest = backup.latest else {
+                return .success(BackupJudgement("the first backup is not complete"))
+            }
+            return .success(BackupJudgement(from: earliest, to: latest, by: limits, at: clock.wall))
+        } catch {
+            return .failure(BackupTrouble(message: "RDS does not tell: \(error.message)", isOurs: true))
+        }
+    }
+}
+
+extension BackupJudgement {
+    /// There is nothing to restore.
+    fileprivate init(_ complaint: String) { self.init(complaints: [complaint], summary: complaint, figures: [:]) }
+
+    /// Of backups from which a restore can reach any moment between two times.
+    init(from earliest: Timestamp, to latest: Timestamp, by limits: BackupLimits, at now: Timestamp) {
+        let (loss, depth) = (max(now - latest, .zero), now - earliest)
+        var complaints: [String] = []
+        if let limit = limits.age, loss > limit {
+            complaints.append("a restore would lose \(loss.rough), the limit is \(limit.text)")
+        }
+        if let limit = limits.depth, depth < limit {
+            complaints.append("restores reach back only \(depth.rough), not \(limit.text)")
+        }
+        self.init(
+            complaints: complaints,
+            summary: "a restore would lose \(loss.rough), restores reach back \(depth.rough)",
+            figures: ["depth_seconds": depth / .seconds(1), ReplicationFigure.restorable.rawValue: loss / .seconds(1)]
+        )
+    }
+}
+
+extension RDSBackupDefinition {
+    /// As RDS stores it.
+    var name: String { instance.lowercased() }
+    fileprivate var names: [String] { [name] + (copiesOf.map { [$0.lowercased()] } ?? []) }
+
+    /// - Parameter backup: their name in agent.yaml.
+    /// - Returns: how a test logs in to what it restores; `nil` where it asks nothing.
+    /// - Throws: ``PortError/Code/rejected`` for a file that cannot be used.
+    package func login(of backup: BackupName) throws(PortError) -> ConnectionString? {
+        guard let file = dsnFile else { return nil }
+        let key = "backups.\(backup).rds.dsn_file"
+        guard let text = TextFile.value(file.path) else {
+            throw PortError(.rejected, "\(key): \(file) cannot be read: \(errorText(errno))")
+        }
+        do throws(PostgresFailure) { return try ConnectionString(text) } catch {
+            throw PortError(.rejected, "\(key): \(error.message)")
+        }
+    }
+}

@@ -1,0 +1,84 @@
+import AWS
+import Domain
+import FoundationEssentials
+import Glibc
+import Host
+
+/// Fetches objects in pieces, a few at a time, into files of their new owner.
+struct BucketFetch: Sendable {
+    private struct Piece: Sendable {
+        let file: FetchedFile
+        let bytes: Range<Int64>
+    }
+
+    let client: S3Client
+    let owner: Account
+    let deadline: Instant
+    let print: @Sendable (String) -> Void
+
+    /// - Throws: why a file is missing or incomplete.
+    func run(_ files: [FetchedFile]) async throws(AWSFailure) {
+        let total = files.reduce(0) { $0 + $1.bytes }
+        var pieces = files.lazy.flatMap(Self.pieces).makeIterator()
+        var (fetched, tenths) = (Int64(0), Int64(0))
+        let result: Result<Void, AWSFailure> = await withTaskGroup(of: Result<Int64, AWSFailure>.self) { group in
+            for _ in 0..<Self.atOnce {
+                if let piece = pieces.next() { group.addTask { await fetch(piece) } }
+            }
+            for await done in group {
+                switch done {
+                case .success(let bytes): fetched += bytes
+                case .failure(let failure):
+                    group.cancelAll()
+                    return .failure(failure)
+                }
+                if total > 0, fetched * 10 / total > tenths {
+                    tenths = fetched * 10 / total
+                    print("fetched \(fetched.asSize) of \(total.asSize)")
+                }
+                if let piece = pieces.next() { group.addTask { await fetch(piece) } }
+            }
+            return .success(())
+        }
+        try result.get()
+    }
+
+    private func fetch(_ piece: Piece) async -> Result<Int64, AWSFailure> {
+        do throws(AWSFailure) {
+            let bytes = piece.bytes.isEmpty ? [] : try await client.read(piece.file.key, piece.bytes, until: deadline)
+            let (path, offset) = (piece.file.path, piece.bytes.lowerBound)
+            let error = await owner.run { Self.write(bytes, to: path, at: offset) }
+            guard error == 0 else { throw AWSFailure("\(path) cannot be written: \(errorText(error))", isOurs: true) }
+            return .success(Int64(bytes.count))
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    private static func pieces(of file: FetchedFile) -> [Piece] {
+        // An empty file needs one too.
+        stride(from: 0, through: max(file.bytes - 1, 0), by: Int(longestPiece)).map { start in
+            Piece(file: file, bytes: start..<min(start + longestPiece, file.bytes))
+        }
+    }
+
+    /// Returns 0, or `errno`.
+    private static func write(_ bytes: [UInt8], to path: String, at offset: Int64) -> Int32 {
+        let directory = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+        try? FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+        let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
+        guard file >= 0 else { return errno }
+        defer { close(file) }
+        var done = 0
+        while done < bytes.count {
+            let count = bytes[done...].withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, Int(offset) + done) }
+            guard count > 0 else { return errno }
+            done += count
+        }
+        return 0
+    }
+
+    /// Each piece is in memory as a whole.
+    private static let longestPiece: Int64 = 4 << 20
+    private static let atOnce = 4
+}

@@ -1,0 +1,85 @@
+import AWS
+import AgentFile
+import CloudServices
+import Domain
+import HTTP
+import Host
+
+/// Reads from a bucket. It caches no answers.
+struct S3Client: Sendable {
+    private let bucket: S3Bucket
+    private let client: AWSClient
+    private let clock = SystemTime()
+
+    init(_ definition: BucketDefinition, of service: AWSServiceDefinition, over web: WebClient) {
+        bucket = S3Bucket(definition.bucket, region: service.regionCode, endpoint: service.origin)
+        client = service.makeClient(of: "s3", over: web)
+    }
+
+    /// Reads a list page by page.
+    ///
+    /// - Parameters:
+    ///   - prefix: the beginning of the keys.
+    ///   - delimiter: keys that contain it after the prefix are cut there.
+    ///   - start: the key after which the list begins.
+    ///   - deadline: when to give up.
+    ///   - take: receives each page, and returns whether it wants another.
+    /// - Throws: why the list is incomplete, and what `take` throws.
+    func list(
+        _ prefix: String,
+        by delimiter: String? = nil,
+        after start: String? = nil,
+        until deadline: Instant,
+        _ take: (S3Page) async throws(AWSFailure) -> Bool
+    ) async throws(AWSFailure) {
+        var position = start.map { S3Bucket.Position.after($0) } ?? .beginning
+        while true {
+            let request = bucket.list(prefix, by: delimiter, from: position)
+            let answer = try await ask(request, longest: Self.longestPage, within: Self.patience, until: deadline)
+            guard let page = S3Page(answer) else { throw AWSFailure("the answer is not a list") }
+            guard try await take(page), let next = page.next else { return }
+            guard clock.instant < deadline else {
+                throw AWSFailure("there are too many objects below \(prefix) to list them in time", isOurs: true)
+            }
+            position = .page(next)
+        }
+    }
+
+    /// Reads a range of an object's bytes; the range must not be empty.
+    ///
+    /// - Throws: why bytes are missing.
+    func read(_ key: String, _ bytes: Range<Int64>, until deadline: Instant) async throws(AWSFailure) -> [UInt8] {
+        let request = bucket.read(key, bytes)
+        let answer: [UInt8]
+        do throws(AWSFailure) {
+            answer = try await ask(request, longest: bytes.count, within: Self.patienceForBytes, until: deadline)
+        } catch {
+            guard error.isArchived else { throw error }
+            var failure = error
+            failure.message = "\(key): \(error.message)"
+            throw failure
+        }
+        guard answer.count == bytes.count else {
+            throw AWSFailure("the answer has \(answer.count) bytes of \(key), not \(bytes.count)", isPassing: true)
+        }
+        return answer
+    }
+
+    private func ask(
+        _ request: AWSRequest,
+        longest: Int,
+        within limit: Duration,
+        until deadline: Instant
+    ) async throws(AWSFailure) -> [UInt8] {
+        try await client.ask(request, longest: longest, within: limit, until: deadline) { answer in
+            let region = answer.header("x-amz-bucket-region")
+            return AWSFailure(status: answer.status ?? 0, answer.body, region: region, from: bucket)
+        }
+    }
+
+    /// 1000 keys, each of 1 KiB in the form `%XY`.
+    private static let longestPage = 4 << 20
+    private static let patience = Duration.seconds(10)
+    /// Many of them take their time on a slow line.
+    private static let patienceForBytes = Duration.seconds(60)
+}

@@ -1,0 +1,89 @@
+import AgentFile
+import Domain
+import Host
+import Ports
+import PostgreSQL
+import Synchronization
+
+/// Looks at this host's databases, and remembers for each where the log of its source ended.
+package final class DatabaseLooks: Sendable {
+    private let definitions: [DatabaseName: DatabaseDefinition]
+    private let environment: [String: String]
+    private let clock = SystemTime()
+    private let samples = Mutex<[DatabaseName: SourceSamples]>([:])
+
+    package init(_ definitions: [DatabaseName: DatabaseDefinition], environment: [String: String]) {
+        self.definitions = definitions
+        self.environment = environment
+    }
+
+    /// Does the work with the connection string on a thread of its own. Returns its result, or why the database cannot
+    /// be asked.
+    package func look<Value: Sendable>(
+        at name: DatabaseName,
+        _ work: @escaping @Sendable (String) throws(PostgresFailure) -> Value
+    ) async -> Result<Value, DatabaseTrouble> {
+        guard let definition = definitions[name] else {
+            return .failure(.unknown("agent.yaml on this host defines no database \(name)"))
+        }
+        let place: String
+        do throws(PortError) { place = try definition.place.connectionString(of: name, in: environment) } catch {
+            return .failure(.unknown(error.message))
+        }
+        return await OwnThread.run {
+            do throws(PostgresFailure) { return .success(try work(place)) } catch { return .failure(.failed(error)) }
+        }
+    }
+
+    /// The instance of RDS that the check looks at, where agents cannot log in to it.
+    package func instanceWithoutLogin(_ check: AssignedCheck) -> DatabaseDefinition.RDS? {
+        let definition = check.with["database"]?.scalarText.flatMap { definitions[DatabaseName($0)] }
+        return definition?.hasPlace == false ? definition?.rds : nil
+    }
+
+    /// Whether a promotion can remove what holds up the replay of a standby: the agent of its own host must know how to restart it.
+    /// Agents of other hosts leave that to it.
+    package func mayPrepare(_ name: DatabaseName) -> Bool {
+        guard let definition = definitions[name], definition.server == nil else { return true }
+        let text = try? definition.place.connectionString(of: name, in: environment)
+        return text.flatMap { try? ConnectionString($0) }?.isLocal == false
+    }
+
+    /// How far the standby may be behind its source at worst, `nil` where that is unknown; and its timeline.
+    package func lag(
+        of standby: ReplicationState.Standby,
+        of name: DatabaseName,
+        lookTook: Duration
+    ) -> (ReplicationLag?, timeline: Int?) {
+        let now = clock.now.instant
+        return samples.withLock { all in
+            var known = all[name] ?? SourceSamples()
+            if let receiver = standby.receiver, let end = receiver.sourceEnd, let ago = receiver.heardAgo {
+                // The server may have answered at any moment since it was asked.
+                known.note(end: end, at: now - lookTook - max(ago, .zero), timeline: receiver.timeline)
+            }
+            all[name] = known
+            guard let received = standby.received else { return (nil, known.timeline) }
+            let gap = known.newest.map { received.gap(to: $0.end) }
+            // Everything that the source committed before the last replayed transaction is here. On a source with few
+            // writes that is long ago, so it counts only where nothing better is known.
+            let ago = known.complete(with: received).map { now - $0 } ?? standby.replayedAgo.map { max($0, .zero) }
+            return (ago.map { ReplicationLag(behind: $0, gapBytes: gap) }, known.timeline)
+        }
+    }
+}
+
+/// The writes of its source that a standby may lack.
+package struct ReplicationLag: Hashable, Sendable {
+    /// It certainly has everything from before then.
+    package var behind: Duration
+    /// The log that it had not received when the source last reported its end.
+    package var gapBytes: UInt64?
+}
+
+/// Why nothing is known about a database.
+package enum DatabaseTrouble: Error, Hashable, Sendable {
+    /// The agent cannot ask it.
+    case unknown(String)
+    case failed(PostgresFailure)
+}

@@ -1,0 +1,144 @@
+import AgentFile
+import AgentMemory
+import Domain
+import Host
+import Ports
+import PostgreSQL
+
+/// Promotes the standby of this host, and prints its results as hooks do.
+package struct DatabasePromotion {
+    private let promotion: Promotion
+    /// `nil` where agent.yaml does not say how to restart the server.
+    private let preparation: StandbyPreparation?
+    private let order: PromotionOrder
+    private let place: String
+    private let address: String?
+    private let end: LogPosition?
+    private let source: String?
+    private let print: @Sendable (String) -> Void
+
+    /// - Parameters:
+    ///   - database: the database.
+    ///   - name: its name in agent.yaml.
+    ///   - end: the end of its source's log, where that is known: the standby first waits until it has everything.
+    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - directories: where the agent keeps its state.
+    ///   - environment: the variables of the agent.
+    ///   - print: prints a line.
+    /// - Throws: ``PortError/Code/rejected`` when its connection string cannot be read.
+    package init(
+        of database: DatabaseDefinition,
+        named name: DatabaseName,
+        after end: LogPosition?,
+        for origin: HookOrigin?,
+        noting directories: AgentDirectories,
+        environment: [String: String],
+        print: @escaping @Sendable (String) -> Void
+    ) throws(PortError) {
+        let place = try database.place.connectionString(of: name, in: environment)
+        let order = PromotionOrder(name, for: origin, in: directories)
+        // When a region is lost, its writes end with its lease, regardless of what the server reports. A spare's source
+        // is under the same lease.
+        let isPlanned = end != nil || origin?.isInPlace == true
+        let source = isPlanned ? try? database.server?.source?.connectionString(of: name, in: environment) : nil
+        let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
+            if let source { try Self.requireFenced(source, of: place) }
+            do throws(PortError) { try order.note() } catch { throw PostgresFailure(.unfit, error.message) }
+        }
+        let preparation = database.server.map { StandbyPreparation($0, at: place, tell: print) }
+        promotion = Promotion(at: place, after: end, note: note, help: preparation?.help, tell: print)
+        self.preparation = preparation
+        self.order = order
+        self.place = place
+        address = database.address
+        self.end = end
+        self.source = source
+        self.print = print
+    }
+
+    /// - Throws: ``PortError/Code/rejected``, with the reason why the server does not take writes, and will not.
+    package func run() async throws(PortError) {
+        do throws(PostgresFailure) {
+            let wasOrdered = order.wasGiven ? true : await waitForCharge()
+            tell(try await promotion.run(wasOrdered: wasOrdered))
+        } catch {
+            throw PortError(.rejected, error.message)
+        }
+        if let summary = await preparation?.summary { print("::output summary=\(summary)") }
+    }
+
+    /// Whether it is done; `nil` where that is unknown. Without an order it counts as not done, except for a person who
+    /// asks by hand.
+    package func isDone() -> Bool? {
+        do throws(PostgresFailure) {
+            guard order.wasGiven || order.isByHand || isInCharge == true, let outcome = try promotion.outcome() else {
+                let role = try? ReplicationState(of: place, within: Self.shortPatience).role
+                print("not done: \(role ?? "the server does not answer")")
+                return false
+            }
+            tell(outcome)
+            return true
+        } catch {
+            print(error.message)
+            return nil
+        }
+    }
+
+    /// Waits until the other servers show whether this one is the primary: one that was just fenced may still be
+    /// starting.
+    private func waitForCharge() async -> Bool {
+        var pace = Pace()
+        while true {
+            if let isInCharge { return isInCharge }
+            if pace.isDue { print("waiting for the other servers, to learn whether one of them is the primary") }
+            await pace.pause()
+        }
+    }
+
+    /// Whether it was promoted under the same epoch in place of the server that is fenced now, and no other was
+    /// promoted since; `nil` while another server does not answer.
+    private var isInCharge: Bool? {
+        guard let end, let source, order.wasGivenInEpoch,
+            case .primary(let own)? = try? ReplicationState(of: place, within: Self.shortPatience), own.end >= end,
+            let timeline = own.timeline, let others = try? ConnectionString(source).servers
+        else { return false }
+        var isCertain = true
+        for other in others {
+            guard let state = try? ReplicationState(of: other.text, within: Self.shortPatience),
+                let latest = state.timeline
+            else {
+                isCertain = false
+                continue
+            }
+            // Two servers that were promoted independently may have the same one.
+            guard latest < timeline || latest == timeline && state.hasNothingOfItsOwn else { return false }
+        }
+        return isCertain ? true : nil
+    }
+
+    /// `at_least` is the output of a fence. If that fenced another server than this one's source, the source still
+    /// takes writes, which would be lost.
+    private static func requireFenced(_ source: String, of place: String) throws(PostgresFailure) {
+        guard case .standby(let standby)? = try? ReplicationState(of: place, within: shortPatience) else { return }
+        for other in try ConnectionString(source).servers {
+            guard case .primary(let primary)? = try? ReplicationState(of: other.text, within: shortPatience),
+                // A server on an earlier timeline was replaced, and is not fenced yet.
+                primary.timeline ?? 0 >= standby.timeline ?? 0
+            else { continue }
+            let message = "the standby is not promoted: its source still takes writes; fence the source first"
+            throw PostgresFailure(.unfit, message)
+        }
+    }
+
+    /// A source that was stopped may not even refuse the connection.
+    private static let shortPatience = Duration.seconds(3)
+
+    private func tell(_ outcome: Promotion.Outcome) {
+        if let received = outcome.received { print("::output received=\(received)") }
+        if let timeline = outcome.timeline { print("::output timeline=\(timeline)") }
+        print("::output lsn=\(outcome.position)")
+        if let address { print("::output address=\(address)") }
+        let place = outcome.timeline.map { " on timeline \($0)" } ?? ""
+        print("takes writes\(place), log at \(outcome.position)")
+    }
+}

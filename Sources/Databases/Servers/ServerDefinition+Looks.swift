@@ -1,0 +1,95 @@
+import AgentFile
+import Domain
+import Ports
+import PostgreSQL
+
+// What can be found out about a server before a step needs it.
+extension ServerDefinition {
+    /// What is wrong where the server's data are not in the directory that agent.yaml names. A server that does not answer soon, or may not
+    /// tell, passes.
+    package func mistakenData(of place: String, named name: DatabaseName) -> String? {
+        guard (try? ConnectionString(place))?.hasAddress == true,
+            let own = try? ServerState.dataDirectory(of: place, within: .seconds(2)),
+            let found = DirectoryIdentity(own), found != DirectoryIdentity(data.path)
+        else { return nil }
+        let key = "databases.\(name).server.data"
+        return "the server's data are in \(own), and the agent's file says \(data): correct \(key)"
+    }
+
+    /// What keeps this server from following the other one, now or after a move.
+    ///
+    /// - Parameters:
+    ///   - name: the database.
+    ///   - place: the connection string of this server.
+    ///   - environment: the agent's.
+    /// - Returns: that; `nil` where nothing is known to.
+    package func troubleWithSource(
+        of name: DatabaseName,
+        at place: String,
+        in environment: [String: String]
+    ) async -> SourceTrouble? {
+        guard let source, let text = try? source.connectionString(of: name, in: environment) else { return nil }
+        let key = "databases.\(name).server.\(sourceKey)"
+        let others: ConnectionString
+        do throws(PostgresFailure) { others = try ConnectionString(text) } catch {
+            return .mistake("\(key): \(error.message)")
+        }
+        // Of several, only one may be meant.
+        guard others.servers.count == 1 else { return nil }
+        let isSame = await OwnThread.run {
+            // A name may lead to the server that takes writes at the moment.
+            guard others.hasAddress, let own = try? ServerState.start(of: place, within: .seconds(2)) else {
+                return false
+            }
+            return own == (try? ServerState.start(of: text, within: .seconds(2)))
+        }
+        guard !isSame else { return .mistake("\(key) leads to this server itself, and must lead to the other one") }
+        let files = ServerFiles(self, within: .seconds(30)) { _ in }
+        guard let refusal = await files.refusal(by: others) else { return await Self.missingRights(at: others, key) }
+        // It may have been asked twice, with encryption and without.
+        if let words = refusal.firstMatch(of: /FATAL: +(.*?)(?: connection to server |$)/)?.1 {
+            // The server's owner could not read certificates, which a rejoin hands on.
+            let isUnencrypted = !others.files.isEmpty && words.contains("no encryption")
+            guard !words.contains("the database system is"), !isUnencrypted else { return nil }
+            return .mistake("\(key): the other server does not let this one in: \(words)\(others.noteOnAddress)")
+        }
+        // The C library's words for a name without an address; psql passes on no code.
+        let isUnknown = ["Name or service not known", "No address associated with hostname"].contains {
+            refusal.contains($0)
+        }
+        guard !isUnknown else { return .mistake("\(key): \(refusal)") }
+        // A closed fence does not keep a name from being looked up.
+        let mayBeFence = !refusal.contains("could not translate host name")
+        let note = mayBeFence ? "; this is normal while the other host's fence is closed" : ""
+        return .silence("\(key): \(refusal)\(others.noteOnAddress)\(note)")
+    }
+
+    /// Replication needs none of them, so they are missed only in a rejoin.
+    private static func missingRights(at others: ConnectionString, _ key: String) async -> SourceTrouble? {
+        let denied = await OwnThread.run { () -> [String] in
+            (try? ReplicationSource.deniedFunctions(at: others, within: .seconds(5))) ?? []
+        }
+        guard !denied.isEmpty else { return nil }
+        let grant = "GRANT EXECUTE ON FUNCTION \(denied.joined(separator: ", ")) TO that role"
+        return .missingRights("\(key): its role lacks rights: on the primary, in the same database, \(grant)")
+    }
+}
+
+/// What keeps a server from following another one.
+package enum SourceTrouble: Sendable {
+    /// It stays until a person corrects something.
+    case mistake(String)
+    /// It can follow, and cannot rejoin.
+    case missingRights(String)
+    /// The other server may be away, or behind its closed fence.
+    case silence(String)
+
+    /// Why these actions would fail; `nil` where that is not known.
+    package var defect: (text: String, actions: [DatabaseAction])? {
+        switch self {
+        case .mistake(let text): (text, [.rejoin, .follow])
+        case .missingRights(let text): (text, [.rejoin])
+        case .silence: nil
+        }
+    }
+}

@@ -1,0 +1,257 @@
+import AgentFile
+import Domain
+import FoundationEssentials
+import Glibc
+import Host
+import Ports
+import PostgreSQL
+import Synchronization
+
+/// The files of a server of this host, with a directory beside them for files that must not be lost.
+struct ServerFiles: Sendable {
+    /// The state in which an earlier run left the data.
+    enum Condition {
+        /// There is no data.
+        case missing
+        /// They were being rewound, and are neither the old nor the new data.
+        case halfDone
+        case whole(ControlData)
+    }
+
+    let definition: ServerDefinition
+    /// The data directory, with symbolic links resolved: its replacement must be on the same disk.
+    let data: String
+    let programs: OwnerPrograms
+    let tell: @Sendable (String) -> Void
+
+    /// - Parameters:
+    ///   - definition: the server.
+    ///   - limit: how long each program may take that works on the files; `nil` for no limit.
+    ///   - tell: receives lines about the progress.
+    init(_ definition: ServerDefinition, within limit: Duration? = nil, tell: @escaping @Sendable (String) -> Void) {
+        self.definition = definition
+        self.tell = tell
+        data = Self.resolved(definition.data.path)
+        programs = OwnerPrograms(user: definition.owner, limit: limit ?? CommandLimits.day)
+    }
+
+    /// Locks the files for this process.
+    ///
+    /// - Throws: ``PortError/Code/unavailable`` when another process works on them.
+    func lock() async throws(PortError) -> FileLock {
+        if try !exists(aside) {
+            // Its parent must exist, or the disk is missing. Root could also write to the mount point of a missing
+            // disk.
+            guard try exists(data) || RootDirectory(above: data) == nil else {
+                let remedy =
+                    "if its disk is mounted, create an empty directory there that belongs to \(definition.owner)"
+                throw PortError(.rejected, "\(data) is not there: \(remedy)")
+            }
+            try await makeDirectory(aside)
+        }
+        guard let lock = try FileLock.take("\(aside)/lock", .exclusive) else {
+            throw PortError(.unavailable, "another process is working on \(data): wait for it, or stop it")
+        }
+        return lock
+    }
+
+    /// Unlocks the files. The directory beside the data stays only if it contains something.
+    func unlock(_ lock: FileLock) async {
+        defer { lock.release() }
+        guard (try? names(in: aside)) == ["lock"] else { return }
+        try? await programs.run(["rm", "-f", "\(aside)/lock"])
+        if let parent = RootDirectory(above: aside) {
+            parent.removeEmpty(aside)
+        } else {
+            try? await programs.run(["rmdir", aside])
+        }
+    }
+
+    var condition: Condition {
+        get async throws(PortError) {
+            guard try exists(controlFile) else {
+                let names = (try? FileManager.default.contentsOfDirectory(atPath: data)) ?? []
+                guard try !exists(data) || names.isEmpty else {
+                    throw PortError(.rejected, "\(data) does not contain the data of a PostgreSQL server")
+                }
+                return .missing
+            }
+            guard try !exists(mark) else { return .halfDone }
+            return .whole(try await control())
+        }
+    }
+
+    func control() async throws(PortError) -> ControlData {
+        let lines = Mutex<[String]>([])
+        try await programs.run([program("pg_controldata"), "-D", data]) { line in
+            lines.withLock { if $0.count < Self.mostLines { $0.append(line) } }
+        }
+        guard var control = ControlData(lines.withLock { $0 }) else {
+            throw PortError(.rejected, "the output of pg_controldata for \(data) is incomplete or unknown")
+        }
+        // A standby may have received log of a newer timeline since its last checkpoint.
+        if control.isStandby, let log = try receivedLog(control), log.timeline > control.timeline {
+            (control.timeline, control.start) = (log.timeline, max(control.start, log.start))
+        }
+        return control
+    }
+
+    /// The version of PostgreSQL whose programs are used, such as 15; `nil` where that is unknown.
+    var version: Int? {
+        get async {
+            // `pg_controldata (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)`
+            let (_, words) = await programs.end(of: [program("pg_controldata"), "--version"])
+            return words.firstMatch(of: #/\(PostgreSQL\) (\d+)/#).flatMap { Int($0.1) }
+        }
+    }
+
+    // MARK: The server
+
+    /// Stops the server, if it runs.
+    func stop() async throws(PortError) {
+        guard try await isRunning() else { return }
+        tell("stopping the server")
+        async let ending: Void = endOnceSaved()
+        do throws(PortError) { try await order(definition.stop.words, "stop", within: Self.patience) } catch {
+            // The command may give up while the server only waits for its archive.
+            guard try await control().isClean, (try? await ending) != nil else { throw error }
+        }
+        guard try await !isRunning() else {
+            throw PortError(.rejected, "stop: the server still runs after this command")
+        }
+    }
+
+    /// A server that has saved everything still waits until its log is archived. Where the archive hangs, that never happens.
+    private func endOnceSaved() async throws {
+        var (before, waiting, isSaved) = (Int.max, try unarchivedSegments, false)
+        while !isSaved || waiting != before {
+            if ServerProcesses(data: data).isEmpty { return }
+            try await Task.sleep(for: Self.longestArchiving)
+            (before, waiting) = (waiting, try unarchivedSegments)
+            isSaved = try await control().isClean
+        }
+        guard !ServerProcesses(data: data).isEmpty else { return }
+        tell(
+            "the server has saved everything, and does not end: ending it; its archive lacks \(waiting) segments of its log"
+        )
+        try await ServerProcesses(data: data).end()
+    }
+
+    private var unarchivedSegments: Int {
+        get throws(PortError) { try names(in: "\(data)/pg_wal/archive_status").count { $0.hasSuffix(".ready") } }
+    }
+
+    /// For one segment.
+    private static let longestArchiving = Duration.seconds(10)
+
+    /// Makes the supervisor of the server leave it stopped, even if it has stopped already.
+    func leaveStopped() async throws(PortError) {
+        try await forgetStranger()
+        let (_, lastWords) = await Command(definition.stop.words).run(within: Self.patience, tell: { _ in })
+        guard try await !isRunning() else {
+            throw PortError(
+                .rejected,
+                "stop: the server still runs after this command\(lastWords.isEmpty ? "" : ": \(lastWords)")"
+            )
+        }
+    }
+
+    func start(within limit: Duration = Self.patience) async throws(PortError) {
+        guard try await !isRunning() else { return }
+        try await forgetStranger()
+        tell("starting the server")
+        do throws(PortError) { try await order(definition.start.words, "start", within: limit) } catch {
+            // It may take longer to recover than the start command waits.
+            guard try await isRunning() else { throw error }
+            tell("\(error.message); the server runs nevertheless")
+        }
+    }
+
+    /// After a crash, the server's pid file may name a process that is another program's now: `pg_ctl stop` would end
+    /// that, and the server would not start beside it.
+    private func forgetStranger() async throws(PortError) {
+        if namesStranger { try await programs.run(["rm", "-f", "\(data)/postmaster.pid"]) }
+    }
+
+    /// Whether the process in the server's pid file works elsewhere, and none works here.
+    private var namesStranger: Bool {
+        guard let line = TextFile.read("\(data)/postmaster.pid")?.prefix(while: { !$0.isNewline }),
+            let process = pid_t(line.trimmed), process > 0,
+            let place = DirectoryIdentity("/proc/\(process)/cwd"), let own = DirectoryIdentity(data)
+        else { return false }
+        return place != own && ServerProcesses(data: data).isEmpty
+    }
+
+    /// Only a clear answer counts as stopped (PostgreSQL 15, `pg_ctl status`).
+    func isRunning() async throws(PortError) -> Bool {
+        let (end, lastWords) = await programs.end(of: [program("pg_ctl"), "-D", data, "status"])
+        switch end {
+        case .exited(0): return !namesStranger
+        // It does not run; there is no data.
+        case .exited(3), .exited(4): return false
+        case .exited, .signalled, .timedOut, .stopped, .notStarted, .leftBehind:
+            throw PortError(.rejected, "pg_ctl status: \(end.summary(with: lastWords))")
+        }
+    }
+
+    private func order(_ arguments: [String], _ name: String, within limit: Duration) async throws(PortError) {
+        let (end, lastWords) = await Command(arguments).run(within: limit, tell: { _ in })
+        guard end != .exited(0) else { return }
+        throw PortError(.rejected, "\(name): \(end.summary(with: lastWords))")
+    }
+
+    // MARK: Places
+
+    /// On the same file system, so that everything can be moved there atomically.
+    var aside: String { "\(data).rejoin" }
+    /// A server always has this file.
+    var controlFile: String { "\(data)/global/pg_control" }
+    /// It exists while the files are being rewound.
+    var mark: String { "\(aside)/rewinding" }
+
+    func program(_ name: String) -> String { "\(definition.programs)/\(name)" }
+
+    /// Creates a directory that belongs to the server's owner.
+    func makeDirectory(_ place: String) async throws(PortError) {
+        guard let parent = RootDirectory(above: place), let owner = Account(name: definition.owner) else {
+            return try await programs.run(["mkdir", place])
+        }
+        try parent.make(place, for: owner)
+    }
+
+    /// Moves the data away, or other data into their place.
+    func move(_ place: String, to other: String) async throws(PortError) {
+        guard let parent = RootDirectory(above: data) else {
+            return try await programs.run(["mv", "-T", place, other])
+        }
+        try parent.move(place, to: other)
+    }
+
+    /// The first free place with that name and a number.
+    func freePlace(_ name: String) throws(PortError) -> String {
+        var number = 1
+        // Files of the same name belong to it, and may be kept longer: `before-1.sql`.
+        let taken = try exists(aside) ? try names(in: aside) : []
+        while taken.contains(where: { $0 == "\(name)-\(number)" || $0.hasPrefix("\(name)-\(number).") }) { number += 1 }
+        return "\(aside)/\(name)-\(number)"
+    }
+
+    /// A file that cannot be looked at does not count as missing.
+    func exists(_ path: String) throws(PortError) -> Bool {
+        guard access(path, F_OK) != 0 else { return true }
+        guard errno == ENOENT || errno == ENOTDIR else {
+            throw PortError(.rejected, "\(path) cannot be looked at: \(errorText(errno))")
+        }
+        return false
+    }
+
+    static func resolved(_ path: String) -> String {
+        guard let resolved = realpath(path, nil) else { return path }
+        defer { free(resolved) }
+        return String(cString: resolved)
+    }
+
+    /// How long the server may take to stop or to start.
+    private static let patience = Duration.seconds(600)
+    private static let mostLines = 200
+}
