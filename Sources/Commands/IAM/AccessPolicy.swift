@@ -1,3 +1,5 @@
+import AgentFile
+import ConfigurationFile
 import Domain
 
 /// What a program may do in AWS, as IAM reads it.
@@ -66,11 +68,11 @@ extension AccessPolicy {
     }
 
     /// What an agent needs: for what its file names, as far as the plan uses it.
-    static func agent(_ agent: AgentOutline, in plan: Plan) -> AccessPolicy {
+    static func agent(_ agent: AgentResources, in plan: Plan) -> AccessPolicy {
         var policy = AccessPolicy()
         policy.allowChecks(of: plan)
         let steps = plan.scenarios.flatMap(\.runbook).flatMap { [$0.action] + ($0.compensation.map { [$0] } ?? []) }
-        for (name, service) in agent.services.sorted(by: { $0.key < $1.key }) {
+        for (name, service) in agent.services.byName() {
             for check in plan.checks where check.with["service"]?.scalarText == name {
                 policy.allow(check, on: service)
             }
@@ -82,28 +84,28 @@ extension AccessPolicy {
             }
             for action in Set(actions).sorted(by: { $0.rawValue < $1.rawValue }) { policy.allow(action, on: service) }
         }
-        for (name, parameter) in agent.parameters.sorted(by: { $0.key < $1.key }) {
+        for (name, parameter) in agent.parameters.byName() {
             let uses = steps.map(\.with) + plan.checks.map(\.with)
-            guard let stored = parameter.stored, uses.contains(where: { $0["parameter"]?.scalarText == name }) else {
+            guard let stored = parameter.parameterStore, uses.contains(where: { $0["parameter"]?.scalarText == name }) else {
                 continue
             }
-            let path = stored.name.hasPrefix("/") ? String(stored.name.dropFirst()) : stored.name
+            let path = stored.own.name.hasPrefix("/") ? String(stored.own.name.dropFirst()) : stored.own.name
             policy.allow(
                 "ssm",
                 ["GetParameter", "PutParameter"],
-                on: "arn:aws:ssm:\(stored.region ?? "*"):*:parameter/\(path)"
+                on: "arn:aws:ssm:\(stored.shared.region ?? "*"):*:parameter/\(path)"
             )
             policy.allow("ssm", ["DescribeParameters"], on: "*")
         }
         let uses = steps.map(\.with) + plan.checks.map(\.with)
-        for (name, database) in agent.databases.sorted(by: { $0.key < $1.key }) {
+        for (name, database) in agent.databases.byName() {
             guard let rds = database.rds, uses.contains(where: { $0["database"]?.scalarText == name }) else { continue }
             let actions = steps.filter { $0.with["database"]?.scalarText == name }.compactMap(\.agentStep)
             policy.allow(actions, on: rds)
         }
-        for (name, backup) in agent.backups.sorted(by: { $0.key < $1.key }) {
+        for (name, backup) in agent.backups.byName() {
             guard uses.contains(where: { $0["backup"]?.scalarText == name }) else { continue }
-            if let bucket = backup.s3?.bucket {
+            if let bucket = backup.s3?.own.bucket {
                 policy.allow("s3", ["ListBucket"], on: "arn:aws:s3:::\(bucket)")
                 policy.allow("s3", ["GetObject"], on: "arn:aws:s3:::\(bucket)/*")
             }
@@ -118,16 +120,18 @@ extension AccessPolicy {
         return policy
     }
 
-    private mutating func allow(_ steps: [AgentStep], on instance: AgentOutline.Instance) {
+    private mutating func allow(_ steps: [AgentStep], on rds: DatabaseDefinition.RDS) {
         // Names change while an old instance is replaced.
         allow("rds", ["DescribeDBInstances"], on: "*")
         allow("cloudwatch", ["GetMetricStatistics"], on: "*")
-        let places = [instance.arn, "\(instance.arn)-*"] + (instance.source.map { [$0.arn] } ?? [])
+        let arn = { (region: String?, instance: String) in "arn:aws:rds:\(region ?? "*"):*:db:\(instance)" }
+        let own = arn(rds.shared.region, rds.own.instance)
+        let places = [own, "\(own)-*"] + (rds.own.source.map { [arn($0.region, $0.instance)] } ?? [])
         if steps.contains(.postgres(.promote)) {
             allow("rds", ["PromoteReadReplica", "ModifyDBInstance", "AddTagsToResource"], on: places)
         }
         // After a promotion, people may have the old instance rejoin by hand.
-        guard steps.contains(.postgres(.rejoin)) || steps.contains(.postgres(.promote)) && instance.source != nil else {
+        guard steps.contains(.postgres(.rejoin)) || steps.contains(.postgres(.promote)) && rds.own.source != nil else {
             return
         }
         let actions = ["StopDBInstance", "ModifyDBInstance", "AddTagsToResource", "RebootDBInstance"]
@@ -152,8 +156,8 @@ extension AccessPolicy {
         }
     }
 
-    private mutating func allow(_ check: CheckDefinition, on service: AgentOutline.Service) {
-        if let bucket = service.s3?.bucket {
+    private mutating func allow(_ check: CheckDefinition, on service: ServiceDefinition) {
+        if let bucket = service.s3?.own.bucket {
             let actions = ["GetBucketVersioning", "GetReplicationConfiguration", "ListBucketVersions"]
             allow("s3", actions, on: "arn:aws:s3:::\(bucket)")
             if check.uses.kind == .manifest { allow("s3", ["GetObject"], on: "arn:aws:s3:::\(bucket)/*") }
@@ -161,26 +165,26 @@ extension AccessPolicy {
         if let stack = service.cloudFormation { allow(stack) }
     }
 
-    private mutating func allow(_ stack: AgentOutline.Service.Stack) {
-        let place = "arn:aws:cloudformation:\(stack.region ?? "*"):*:stack/\(stack.stack)/*"
+    private mutating func allow(_ stack: SideBySide<StackDefinition, AWSServiceDefinition>) {
+        let place = "arn:aws:cloudformation:\(stack.shared.region ?? "*"):*:stack/\(stack.own.stack)/*"
         allow("cloudformation", ["DescribeStacks", "GetTemplate"], on: place)
     }
 
-    private mutating func allow(_ action: ServiceAction, on service: AgentOutline.Service) {
+    private mutating func allow(_ action: ServiceAction, on service: ServiceDefinition) {
         if let function = service.lambda {
-            let place = "arn:aws:lambda:\(function.region ?? "*"):*:function:\(function.function)"
+            let place = "arn:aws:lambda:\(function.shared.region ?? "*"):*:function:\(function.own.function)"
             let actions =
                 action == .rollback
                 ? ["GetAlias", "UpdateAlias", "ListVersionsByFunction"]
                 : ["GetFunctionConfiguration", "UpdateFunctionConfiguration"]
             allow("lambda", actions, on: [place, "\(place):*"])
         }
-        if let id = service.cloudFront?.distribution {
+        if let id = service.cloudFront?.own.distribution {
             let more = action == .moveAlias ? ["AssociateAlias"] : ["CreateInvalidation", "GetInvalidation"]
             allow("cloudfront", ["GetDistribution"] + more, on: "arn:aws:cloudfront::*:distribution/\(id)")
         }
         if let stack = service.cloudFormation { allow(stack) }
-        if let bucket = service.s3?.bucket { allow(action, onBucket: bucket) }
+        if let bucket = service.s3?.own.bucket { allow(action, onBucket: bucket) }
     }
 
     private mutating func allow(_ action: ServiceAction, onBucket bucket: String) {

@@ -1,9 +1,10 @@
+import AgentFile
 import Domain
 
 extension Plan {
     /// What steps and checks name and agents' files lack, so that these agents get no rights for it. A step that always runs in one region
     /// needs one of the agents only, since their files do not say where they are.
-    func namesWithoutRights(among agents: [(file: String, agent: AgentOutline)]) -> [Finding] {
+    func namesWithoutRights(among agents: [(file: String, agent: AgentResources)]) -> [Finding] {
         var known: Set<NamedThing> = []
         return namedThings.filter { known.insert($0.thing).inserted }.flatMap { thing, isEverywhere, path in
             let lacking = agents.filter { !$0.agent.names(of: thing.noun).contains(thing.name) }
