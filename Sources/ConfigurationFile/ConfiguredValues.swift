@@ -1,5 +1,7 @@
+import Domain
 import FoundationEssentials
 import Glibc
+import YAML
 
 /// A path as people write it in a configuration: a relative one starts at the directory of that file, wherever the program was
 /// started.
@@ -50,4 +52,79 @@ package struct ConfiguredPath: Hashable, Sendable, Codable, CustomStringConverti
     }
 
     private static let directory = CodingUserInfoKey(rawValue: "holdfast.directory")
+}
+
+/// A program and its arguments as people write them in a configuration. The program is a path as any other there, or, without a slash, a
+/// name that is looked for in `PATH`.
+package struct ConfiguredCommand: Hashable, Sendable, Codable, ExpressibleByArrayLiteral {
+    package var words: [String]
+
+    package init(_ words: [String]) { self.words = words }
+
+    package init(arrayLiteral words: String...) { self.words = words }
+
+    package init(from decoder: any Decoder) throws {
+        let value = try decoder.singleValueContainer()
+        if let text = try? value.decode(String.self), text.contains(where: \.isWhitespace) {
+            let words = text.split(whereSeparator: \.isWhitespace).map { "\"\($0)\"" }.joined(separator: ", ")
+            let message = "write each argument by itself: [\(words)]"
+            throw DecodingError.dataCorrupted(.init(codingPath: decoder.codingPath, debugDescription: message))
+        }
+        words = try value.decode([String].self)
+        guard let program = words.first, program.contains("/") else { return }
+        words[0] = ConfiguredPath(program, in: decoder).path
+    }
+
+    package func encode(to encoder: any Encoder) throws { try words.encode(to: encoder) }
+}
+
+/// A duration as people write it in a configuration: `500ms`, `2s`, `1h30m`.
+package struct ConfiguredDuration: Hashable, Sendable, Codable {
+    package var value: Duration
+
+    package init(_ value: Duration) { self.value = value }
+
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.singleValueContainer()
+        let text = try container.decode(String.self)
+        guard let duration = Duration(text: text) else {
+            throw DecodingError.dataCorruptedError(
+                in: container,
+                debugDescription: "\(text) is not a duration; write 500ms, 2s or 1h30m"
+            )
+        }
+        value = duration
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        var container = encoder.singleValueContainer()
+        try container.encode(value.text)
+    }
+}
+
+/// One of a few words of a configuration; any other is refused with a message that lists them.
+package protocol ConfiguredChoice: RawRepresentable, CaseIterable, Codable where RawValue == String {}
+
+extension ConfiguredChoice {
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.singleValueContainer()
+        let text = try container.decode(String.self)
+        guard let choice = Self(rawValue: text) else {
+            throw DecodingError.dataCorruptedError(
+                in: container,
+                debugDescription: "\(text) is invalid; \(text.remedy(among: Self.allCases.map(\.rawValue)))"
+            )
+        }
+        self = choice
+    }
+}
+
+/// A value that has a file of its own, such as a password or a connection string.
+package enum SavedValue {
+    /// As people meant it: editors end the line, and those of Windows put a mark before it or write UTF-16.
+    package static func text(of file: some Collection<UInt8>) -> String {
+        var text = (YAMLText.decode(file) ?? String(decoding: file, as: UTF8.self))[...]
+        while text.last?.isNewline == true { text.removeLast() }
+        return String(text)
+    }
 }

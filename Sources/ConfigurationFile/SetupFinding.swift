@@ -1,4 +1,8 @@
+import Cryptography
+import Domain
+import Glibc
 import Ports
+import TLS
 
 /// What `--check` has found out about one thing that a configuration names.
 package struct SetupFinding: Hashable, Sendable, CustomStringConvertible {
@@ -49,5 +53,122 @@ package struct SetupReport {
     /// Adds what the work finds, or why it cannot be done.
     package mutating func add(_ work: () async throws(PortError) -> [SetupFinding]) async {
         do throws(PortError) { add(try await work()) } catch { add(.error(error.message)) }
+    }
+}
+
+// What a program needs of its host, looked at with the rights of this process. Nothing is changed.
+extension SetupFinding {
+    /// Whether people who are not to may change the configuration.
+    package static func configuration(_ path: String) -> SetupFinding {
+        var status = stat()
+        guard stat(path, &status) == 0, status.st_mode & 0o002 != 0 || status.st_mode & 0o020 != 0 && status.st_gid != 0
+        else { return .ok(path) }
+        return .warning(
+            "\(path) can be changed by others, who could then decide what this program does: chmod go-w \(path)"
+        )
+    }
+
+    /// Whether a directory can be written to, or made where it is missing.
+    ///
+    /// - Parameters:
+    ///   - key: its key in the configuration.
+    ///   - path: the directory.
+    ///   - program: the one that works in it now, such as `a running agent`.
+    ///   - isMadeByUnit: whether the program's systemd unit makes it.
+    /// - Returns: that, or why not.
+    package static func directory(
+        _ key: String,
+        _ path: String,
+        heldBy program: String?,
+        isMadeByUnit: Bool = false
+    ) -> SetupFinding {
+        if let program { return .ok("\(key) \(path): \(program) has it") }
+        var present = path
+        while access(present, F_OK) != 0, errno == ENOENT, let slash = present.lastIndex(of: "/") {
+            present = slash == present.startIndex ? "/" : String(present[..<slash])
+        }
+        let isThere = present == path
+        if !isThere, isMadeByUnit { return .ok("\(key) \(path) will be made by the systemd unit") }
+        guard let problem = problem(ofWritingTo: present) else {
+            if isFull(present) {
+                return .error("\(key) \(path): its disk is full, so the program cannot start: make room")
+            }
+            return .ok("\(key) \(path)\(isThere ? "" : " will be made")")
+        }
+        let user = getpwuid(geteuid()).map { String(cString: $0.pointee.pw_name) } ?? "\(geteuid())"
+        let fix = isThere ? "chown \(user) \(path)" : "install -d -o \(user) -m 700 \(path)"
+        return .error("\(key) \(path) cannot be written by the user \(user), because \(problem): \(fix)")
+    }
+
+    /// Whether a program can listen at an address.
+    ///
+    /// - Parameters:
+    ///   - key: its key in the configuration.
+    ///   - address: the address.
+    ///   - program: the one that runs by the same configuration now.
+    ///   - requireFree: fails with ``PortError/Code/conditionFailed`` where a program listens there.
+    /// - Returns: that, or why not.
+    package static func address(
+        _ key: String,
+        _ address: some CustomStringConvertible,
+        heldBy program: String?,
+        requireFree: () throws(PortError) -> Void
+    ) -> SetupFinding {
+        do throws(PortError) { try requireFree() } catch {
+            guard let program, error.code == .conditionFailed else {
+                return .error("\(key): \(address): \(error.message)")
+            }
+            return .ok("\(key) \(address): \(program) has it")
+        }
+        return .ok("\(key) \(address)")
+    }
+
+    private static func problem(ofWritingTo directory: String) -> String? {
+        var status = stat()
+        guard stat(directory, &status) == 0, access(directory, W_OK | X_OK) == 0 else {
+            return "\(directory): \(String(cString: strerror(errno)))"
+        }
+        return status.st_mode & S_IFMT == S_IFDIR ? nil : "\(directory) is no directory"
+    }
+
+    /// Whether this user cannot write a small file there.
+    private static func isFull(_ directory: String) -> Bool {
+        var status = statvfs()
+        // Some file systems have no limit, and say so with zeros.
+        guard statvfs(directory, &status) == 0, status.f_blocks > 0 else { return false }
+        let free = geteuid() == 0 ? status.f_bfree : status.f_bavail
+        return free * status.f_frsize < smallestRoom || status.f_files > 0 && status.f_ffree == 0
+    }
+
+    private static var smallestRoom: UInt { 65_536 }
+}
+
+extension CertificateFiles {
+    /// Whether certificate and key belong together, and whether peers accept them now.
+    ///
+    /// - Parameters:
+    ///   - subject: the one they are of, as `holdfast pki issue` names it.
+    ///   - now: the time.
+    /// - Returns: the loaded files too, if they can be used.
+    package func tried(of subject: String, at now: Timestamp) -> (TLSContext?, [SetupFinding]) {
+        let context: TLSContext
+        do throws(TLSError) { context = try TLSContext(mutualTLS) } catch { return (nil, [.error(error.message)]) }
+        let renewal = "holdfast pki issue \(subject) --renew"
+        if let end = context.certificate?.notAfter, end < now {
+            return (nil, [.error("\(certificate) ended on \(end): \(renewal)")])
+        }
+        // Peers have the same authority and, as far as people have copied it, the same list.
+        do throws(TLSError) { _ = try CertificateProof.prove(context, to: context) } catch {
+            return (nil, [.error("\(certificate): \(error.message)")])
+        }
+        let end = context.certificate.map { ", valid until \("\($0.notAfter)".prefix(10))" } ?? ""
+        let warnings = context.warnings(at: now, ahead: .seconds(30 * 86_400)).map { SetupFinding.warning("\($0)") }
+        return (context, [.ok("\(certificate): \(subject)\(end)")] + keyWarnings + warnings)
+    }
+
+    private var keyWarnings: [SetupFinding] {
+        var status = stat()
+        guard stat(key.path, &status) == 0, status.st_mode & 0o007 != 0 else { return [] }
+        return [.warning("\(key) can be read by every user of this host: chmod 600 \(key)")]
     }
 }

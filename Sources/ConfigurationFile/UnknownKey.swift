@@ -32,3 +32,93 @@ struct UnknownKey: Hashable {
         return nil
     }
 }
+
+/// The keys that a section can have, with those of the sections below it: all that its value names when it is encoded, also where it
+/// has nothing to say.
+final class KnownKeys: Encoder {
+    private(set) var sections: [(name: String, keys: KnownKeys)] = []
+    let codingPath: [any CodingKey] = []
+    let userInfo: [CodingUserInfoKey: Any] = [:]
+
+    init() {}
+
+    init(of value: some Encodable) throws { try value.encode(to: self) }
+
+    var names: [String] { sections.map(\.name) }
+
+    subscript(name: String) -> KnownKeys? { sections.first { $0.name == name }?.keys }
+
+    fileprivate func add(_ name: String) -> KnownKeys {
+        let keys = KnownKeys()
+        sections.append((name, keys))
+        return keys
+    }
+
+    func container<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedEncodingContainer<Key> {
+        KeyedEncodingContainer(Section(keys: self))
+    }
+
+    func unkeyedContainer() -> any UnkeyedEncodingContainer { Values() }
+
+    func singleValueContainer() -> any SingleValueEncodingContainer { Values() }
+}
+
+private struct Section<Key: CodingKey>: KeyedEncodingContainerProtocol {
+    let keys: KnownKeys
+    let codingPath: [any CodingKey] = []
+
+    func encodeNil(forKey key: Key) { _ = keys.add(key.stringValue) }
+
+    func encode(_ value: some Encodable, forKey key: Key) throws { try value.encode(to: keys.add(key.stringValue)) }
+
+    private func add(_ value: (some Encodable)?, _ key: Key) throws {
+        if let value { try encode(value, forKey: key) } else { encodeNil(forKey: key) }
+    }
+
+    // The standard library has one of these for each type, which passes over what is missing.
+    func encodeIfPresent(_ value: (some Encodable)?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Bool?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: String?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Double?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Float?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Int?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Int8?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Int16?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Int32?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: Int64?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: UInt?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: UInt8?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: UInt16?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: UInt32?, forKey key: Key) throws { try add(value, key) }
+    func encodeIfPresent(_ value: UInt64?, forKey key: Key) throws { try add(value, key) }
+
+    func nestedContainer<Names: CodingKey>(keyedBy type: Names.Type, forKey key: Key) -> KeyedEncodingContainer<Names> {
+        keys.add(key.stringValue).container(keyedBy: type)
+    }
+
+    func nestedUnkeyedContainer(forKey key: Key) -> any UnkeyedEncodingContainer {
+        keys.add(key.stringValue).unkeyedContainer()
+    }
+
+    func superEncoder() -> any Encoder { keys }
+
+    func superEncoder(forKey key: Key) -> any Encoder { keys.add(key.stringValue) }
+}
+
+/// What has no keys.
+private struct Values: UnkeyedEncodingContainer, SingleValueEncodingContainer {
+    let codingPath: [any CodingKey] = []
+    var count: Int { 0 }
+
+    func encodeNil() {}
+
+    func encode(_ value: some Encodable) {}
+
+    func nestedContainer<Names: CodingKey>(keyedBy type: Names.Type) -> KeyedEncodingContainer<Names> {
+        KnownKeys().container(keyedBy: type)
+    }
+
+    func nestedUnkeyedContainer() -> any UnkeyedEncodingContainer { self }
+
+    func superEncoder() -> any Encoder { KnownKeys() }
+}

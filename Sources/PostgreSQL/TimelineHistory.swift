@@ -23,3 +23,15 @@ package struct TimelineHistory: Hashable, Sendable {
     /// Where that timeline was left for the next; `nil` if the log was never on it, or still is.
     package func end(of timeline: Int) -> LogPosition? { ends[timeline] }
 }
+
+extension LogPosition {
+    /// The name of the file with this position, for segments of that size (PostgreSQL 15, 70.2.4).
+    package func segment(of bytes: UInt64, on timeline: Int) -> String {
+        let number = self.bytes / bytes
+        let perLog = (UInt64(1) << 32) / bytes
+        return [UInt64(timeline), number / perLog, number % perLog].map {
+            let digits = String($0, radix: 16, uppercase: true)
+            return String(repeating: "0", count: max(0, 8 - digits.count)) + digits
+        }.joined()
+    }
+}

@@ -1,7 +1,9 @@
 import Domain
 import FoundationEssentials
 import Glibc
+import Host
 import Logging
+import TLS
 
 extension LoggingSystem {
     /// Standard error, one line an event: text on a terminal, JSON otherwise (handbook, 4.4).
@@ -45,5 +47,26 @@ private struct LineLogHandler: LogHandler {
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let data = try? encoder.encode(fields)
         return data.map { String(decoding: $0, as: UTF8.self) } ?? "\(event.message)"
+    }
+}
+
+extension Logger {
+    /// Warns of certificates and revocation lists that expire within 30 days.
+    package func warn(of tls: ReloadableTLS) {
+        for warning in tls.current.warnings(at: SystemTime().wall, ahead: .seconds(30 * 86_400)) {
+            self.warning("\(warning)")
+        }
+    }
+}
+
+enum StandardError {
+    /// Writes a line whole, or as much of it as the other end takes before it closes.
+    static func write(_ line: String) {
+        var rest = Array("\(line)\n".utf8)[...]
+        while !rest.isEmpty {
+            let count = rest.withUnsafeBytes { Glibc.write(STDERR_FILENO, $0.baseAddress, $0.count) }
+            guard count > 0 || errno == EINTR else { return }
+            rest = rest.dropFirst(max(count, 0))
+        }
     }
 }

@@ -1,5 +1,7 @@
+import ArgumentParser
 import FoundationEssentials
 import Glibc
+import Ports
 
 /// The output of steps.
 enum StepOutput {
@@ -7,5 +9,24 @@ enum StepOutput {
     static func say(_ line: String) {
         var text = line + "\n"
         text.withUTF8 { _ = write(STDOUT_FILENO, $0.baseAddress, $0.count) }
+    }
+}
+
+/// An option of every step that an agent carries out by itself: whether it is done already.
+struct InspectOption: ParsableArguments {
+    @Flag(help: "Only report whether it is done: exit code 0 if it is, 1 if it is not, 3 if that is unknown.")
+    var inspect = false
+
+    /// Prints the answer, or why there is none, and ends the program with it.
+    func end(_ isDone: () async throws -> Bool?) async throws -> Never {
+        do {
+            if let isDone = try await isDone() {
+                StepOutput.say(isDone ? "it is done" : "it is not done")
+                throw ExitCode(isDone ? 0 : 1)
+            }
+        } catch let error as PortError {
+            StepOutput.say(error.message)
+        }
+        throw ExitCode(3)
     }
 }

@@ -1,4 +1,6 @@
 import Cryptography
+import Domain
+import FoundationEssentials
 
 /// The keys that sign requests to AWS, or to a service with the same API.
 package struct AWSCredentials: Equatable, Sendable {
@@ -25,4 +27,63 @@ package enum AWSCredentialSource: Hashable, Sendable {
     case environment
     /// Only in a file in the format of the AWS command line.
     case file(String, profile: String)
+}
+
+/// Credentials for a while.
+struct LentCredentials: Equatable, Sendable {
+    let credentials: AWSCredentials
+    /// When they expire; `nil` where that is not said.
+    let end: Timestamp?
+
+    func isValid(at now: Timestamp) -> Bool { end.map { now < $0 } ?? true }
+}
+
+extension LentCredentials {
+    /// Reads what an instance, a container or a program says (Amazon EC2 User Guide, "Retrieve security credentials from instance
+    /// metadata"; AWS SDKs and Tools Reference Guide, "Process credential provider").
+    ///
+    /// - Returns: `nil` for anything without credentials.
+    init?(json answer: [UInt8]) {
+        guard let lent = try? JSONDecoder().decode(Answer.self, from: Data(answer)), lent.version ?? 1 == 1 else {
+            return nil
+        }
+        let end = lent.expiration.flatMap { Timestamp(ofAWS: $0) }
+        guard end != nil || lent.expiration == nil else { return nil }
+        let credentials = AWSCredentials(
+            accessKey: lent.accessKeyId,
+            secretKey: Secret(lent.secretAccessKey),
+            sessionToken: (lent.token ?? lent.sessionToken).map { Secret($0) }
+        )
+        self.init(credentials: credentials, end: end)
+    }
+
+    /// Reads what the token service says (AWS Security Token Service API Reference, "Credentials").
+    ///
+    /// - Returns: `nil` for anything without credentials.
+    init?(xml answer: [UInt8]) {
+        guard let lent = XMLNode(answer)?.first("Credentials"), let id = lent["AccessKeyId"],
+            let secret = lent["SecretAccessKey"], let token = lent["SessionToken"],
+            let end = lent["Expiration"].flatMap({ Timestamp(ofAWS: $0) })
+        else { return nil }
+        let credentials = AWSCredentials(accessKey: id, secretKey: Secret(secret), sessionToken: Secret(token))
+        self.init(credentials: credentials, end: end)
+    }
+
+    private struct Answer: Decodable {
+        var version: Int?
+        var accessKeyId: String
+        var secretAccessKey: String
+        var token: String?
+        var sessionToken: String?
+        var expiration: String?
+
+        private enum CodingKeys: String, CodingKey {
+            case version = "Version"
+            case accessKeyId = "AccessKeyId"
+            case secretAccessKey = "SecretAccessKey"
+            case token = "Token"
+            case sessionToken = "SessionToken"
+            case expiration = "Expiration"
+        }
+    }
 }

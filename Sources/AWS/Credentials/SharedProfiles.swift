@@ -1,5 +1,7 @@
 import Cryptography
 import FoundationEssentials
+import Glibc
+import Host
 
 /// The profiles in the files of the AWS command line (AWS CLI User Guide, "Configuration and credential file settings").
 struct SharedProfiles: Equatable, Sendable {
@@ -80,4 +82,92 @@ extension Substring {
         let end = lastIndex { !$0.isWhitespace }.map { index(after: $0) } ?? startIndex
         return self[..<end].drop(while: \.isWhitespace)
     }
+}
+
+/// A program that prints credentials (AWS CLI User Guide, "Sourcing credentials with an external process").
+struct CredentialCommand {
+    let line: String
+    /// Where the line stands.
+    let place: String
+
+    /// Runs it without a shell; it blocks.
+    ///
+    /// - Throws: how it failed. What it printed on standard error is where this program's is.
+    func run(_ environment: [String: String]) throws(AWSFailure) -> LentCredentials {
+        let (pid, output) = try start(["/usr/bin/timeout", "--signal=KILL", "\(Self.longestRun)"] + words, environment)
+        let answer = [UInt8](unsafeUninitializedCapacity: Self.longestAnswer) { buffer, count in
+            while count < buffer.count {
+                let piece = read(output, buffer.baseAddress.map { $0 + count }, buffer.count - count)
+                guard piece > 0 else { return }
+                count += piece
+            }
+        }
+        close(output)
+        var status: Int32 = 0
+        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
+        // The lower bits are the signal that ended it (wait(2)).
+        guard status & 0x7F == 0 else { throw failure("did not end within \(Self.longestRun) s") }
+        switch status >> 8 {
+        case 0: break
+        case 126, 127: throw failure("cannot run: there is no program \(words.first ?? "")")
+        case let status: throw failure("ended with status \(status), see what it printed before this")
+        }
+        guard let lent = LentCredentials(json: answer) else {
+            throw failure("printed no credentials: it has to print JSON with Version 1")
+        }
+        return lent
+    }
+
+    /// - Returns: its process, and the end of the pipe into which it prints.
+    private func start(
+        _ arguments: [String],
+        _ environment: [String: String]
+    ) throws(AWSFailure) -> (pid_t, output: Int32) {
+        var ends: [Int32] = [0, 0]
+        let nothing = open("/dev/null", O_RDONLY | O_CLOEXEC)
+        defer { close(nothing) }
+        guard nothing >= 0, pipe(&ends) == 0 else { throw failure("cannot run: \(String(cString: strerror(errno)))") }
+        for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+        let lines = environment.map { "\($0)=\($1)" }
+        var pid: pid_t = 0
+        let error = Spawn.start(&pid, arguments, lines, input: nothing, output: ends[1], errors: STDERR_FILENO)
+        close(ends[1])
+        guard error == 0 else {
+            close(ends[0])
+            throw failure("cannot run: \(String(cString: strerror(error)))")
+        }
+        return (pid, ends[0])
+    }
+
+    /// The line's words, by the rules of a shell that expands nothing.
+    var words: [String] {
+        var words: [String] = []
+        var word: String?
+        var quote: Character?
+        var characters = line.makeIterator()
+        while let character = characters.next() {
+            switch (character, quote) {
+            case ("\\", nil):
+                word = (word ?? "") + (characters.next().map { String($0) } ?? "")
+            case ("\\", "\""):
+                let next = characters.next().map { String($0) } ?? ""
+                word = (word ?? "") + (["\"", "\\"].contains(next) ? next : "\\" + next)
+            case (_, character): quote = nil
+            case ("\"", nil), ("'", nil): (quote, word) = (character, word ?? "")
+            case (_, nil) where character.isWhitespace:
+                if let word { words.append(word) }
+                word = nil
+            case _: word = (word ?? "") + String(character)
+            }
+        }
+        return words + (word.map { [$0] } ?? [])
+    }
+
+    private func failure(_ reason: String) -> AWSFailure {
+        AWSFailure("\(place): its credential_process \(reason)", isOurs: true)
+    }
+
+    /// Seconds.
+    private static let longestRun = 60
+    private static let longestAnswer = 65_536
 }

@@ -1,4 +1,99 @@
-extension RDSInstance {
+/// A database instance of Amazon RDS (API Reference, 2014-10-31).
+package struct RDSInstance: Hashable, Sendable {
+    package let name: String
+    package let region: String
+    private let origin: String
+
+    /// - Parameters:
+    ///   - name: its identifier.
+    ///   - region: where it is.
+    ///   - endpoint: another URL of the service; `nil` for AWS itself.
+    package init(_ name: String, in region: String, endpoint: String? = nil) {
+        // As RDS stores it.
+        self.name = name.lowercased()
+        self.region = region
+        origin = endpoint ?? "https://rds.\(region).\(AWSRequest.domain(of: region))"
+    }
+
+    /// Another instance of its region.
+    package func neighbour(_ name: String) -> RDSInstance { RDSInstance(name, in: region, endpoint: origin) }
+
+    /// Asks for its state.
+    package var reading: AWSRequest { order("DescribeDBInstances") }
+
+    /// Asks for the states of all instances of its region, of which each answer has one page.
+    ///
+    /// - Parameter marker: where the page begins, as the one before has told; `nil` for the first.
+    /// - Returns: the request, to be signed.
+    package func readingAll(after marker: String?) -> AWSRequest {
+        request("DescribeDBInstances", [("MaxRecords", "50")] + (marker.map { [("Marker", $0)] } ?? []))
+    }
+
+    /// Makes a replica an instance of its own, which takes writes.
+    ///
+    /// - Parameter days: how long its automatic backups are kept.
+    /// - Returns: the request, to be signed.
+    package func promoting(keepingBackupsFor days: Int) -> AWSRequest {
+        order("PromoteReadReplica", ("BackupRetentionPeriod", "\(days)"))
+    }
+
+    /// Gives it a standby in another zone of its region. It serves meanwhile.
+    package var makingMultiAZ: AWSRequest {
+        order("ModifyDBInstance", ("MultiAZ", "true"), ("ApplyImmediately", "true"))
+    }
+
+    /// Reads the answer to ``reading``.
+    ///
+    /// - Throws: where it does not tell the state.
+    package func state(in answer: [UInt8]) throws(AWSFailure) -> State {
+        guard let state = XMLNode(answer)?.first("DBInstance").flatMap(State.init) else { throw .notOfRDS }
+        return state
+    }
+
+    /// Reads an answer to ``readingAll(after:)``.
+    ///
+    /// - Returns: the states, and where the next page begins; `nil` after the last one.
+    /// - Throws: where it does not tell them.
+    package func states(in answer: [UInt8]) throws(AWSFailure) -> ([State], next: String?) {
+        guard let page = XMLNode(answer)?.first("DescribeDBInstancesResult") else { throw .notOfRDS }
+        let next = page["Marker"]
+        let states = page.all("DBInstances").flatMap { $0.all("DBInstance") }.compactMap(State.init)
+        return (states, next?.isEmpty == true ? nil : next)
+    }
+
+    /// Reads a refusal.
+    package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
+        let error = XMLNode(answer)?.first("Error")
+        switch error?["Code"] {
+        case "DBInstanceNotFound", "DBInstanceNotFoundFault":
+            return AWSFailure("there is no instance \(name) in \(region): correct instance or region in agent.yaml")
+        // It is being backed up or changed, or another one still has the name.
+        case "InvalidDBInstanceState", "InvalidDBInstanceStateFault", "DBInstanceAlreadyExists",
+            "DBInstanceAlreadyExistsFault":
+            return AWSFailure("RDS is not ready: \(error?["Message"] ?? "the instance is busy")", isPassing: true)
+        case _:
+            return AWSFailure(xml: answer, status: status, needing: "the rights in the guide's page rds.md")
+        }
+    }
+
+    /// An action on this instance.
+    func order(_ action: String, _ more: (String, String)...) -> AWSRequest {
+        request(action, [("DBInstanceIdentifier", name)] + more)
+    }
+
+    func request(_ action: String, _ parameters: [(String, String)]) -> AWSRequest {
+        AWSRequest(form: pairs(action, parameters), to: origin)
+    }
+
+    /// The same as a URL's query, which can be signed for others.
+    func query(_ action: String, _ parameters: [(String, String)]) -> AWSRequest {
+        AWSRequest(origin: origin, path: "/", query: pairs(action, parameters))
+    }
+
+    private func pairs(_ action: String, _ parameters: [(String, String)]) -> [AWSRequest.Pair] {
+        ([("Action", action), ("Version", "2014-10-31")] + parameters).map { AWSRequest.Pair($0, $1) }
+    }
+
     /// What RDS tells about an instance.
     package struct State: Hashable, Sendable {
         package let name: String
@@ -29,6 +124,10 @@ extension RDSInstance {
         /// The settings that another instance in its place needs too.
         let settings: [AWSRequest.Pair]
     }
+}
+
+extension AWSFailure {
+    static let notOfRDS = AWSFailure("the answer is not one of RDS", isOurs: true)
 }
 
 extension RDSInstance.State {
@@ -101,4 +200,75 @@ extension RDSInstance.State {
 
 extension XMLNode {
     fileprivate func flag(_ name: String) -> Bool { self[name]?.lowercased() == "true" }
+}
+
+// What it takes to put a new replica in the place of an old instance, which is kept under another name.
+extension RDSInstance {
+    /// Gives an instance more tags, or other values.
+    package func tagging(_ state: State, _ tags: [String: String]) -> AWSRequest {
+        request("AddTagsToResource", [("ResourceName", state.arn)] + Self.list(tags))
+    }
+
+    /// Gives it another name, and so another address. It restarts.
+    package func renaming(to name: String) -> AWSRequest {
+        order("ModifyDBInstance", ("NewDBInstanceIdentifier", name), ("ApplyImmediately", "true"))
+    }
+
+    /// Stops it for seven days at most.
+    package var stopping: AWSRequest { order("StopDBInstance") }
+
+    /// Gives it another parameter group, which it uses after a restart.
+    package func setting(parameterGroup: String) -> AWSRequest {
+        order("ModifyDBInstance", ("DBParameterGroupName", parameterGroup), ("ApplyImmediately", "true"))
+    }
+
+    package var restarting: AWSRequest { order("RebootDBInstance") }
+
+    /// Makes it as a read replica.
+    ///
+    /// - Parameters:
+    ///   - source: the instance that takes writes.
+    ///   - old: the instance whose settings it gets. PostgreSQL's replicas take a parameter group only later.
+    ///   - permission: the URL of ``permitting(replica:of:like:)``, where that is needed.
+    /// - Returns: the request, to be signed.
+    package func replicating(_ source: State, like old: State, by permission: String?) -> AWSRequest {
+        let tags = old.tags.filter { !$0.key.hasPrefix("aws:") && !$0.key.hasPrefix(Self.ownTags) }
+        var parameters = [
+            ("DBInstanceIdentifier", name), ("SourceDBInstanceIdentifier", source.reference(in: region)),
+        ]
+        // It has to grow with its source.
+        if let size = source.mostStorage { parameters.append(("MaxAllocatedStorage", size)) }
+        if let permission, let key = old.key { parameters += [("KmsKeyId", key), ("PreSignedUrl", permission)] }
+        // In the region of its source it is in the same network.
+        let isNear = source.reference(in: region) == source.name
+        parameters += old.settings.filter { !isNear || $0.name != "DBSubnetGroupName" }.map { ($0.name, $0.value) }
+        return request("CreateDBInstanceReadReplica", parameters + Self.list(tags))
+    }
+
+    /// What is asked of the region of an encrypted source when its replica is made in another one. RDS sends it there itself.
+    ///
+    /// - Parameters:
+    ///   - replica: the replica.
+    ///   - source: this instance.
+    ///   - old: the instance whose key the replica gets.
+    /// - Returns: the request, to be signed for others; `nil` where none is needed.
+    package func permitting(replica: RDSInstance, of source: State, like old: State) -> AWSRequest? {
+        guard region != replica.region, source.key != nil, let key = old.key else { return nil }
+        return query(
+            "CreateDBInstanceReadReplica",
+            [
+                ("DBInstanceIdentifier", replica.name), ("SourceDBInstanceIdentifier", source.arn),
+                ("DestinationRegion", replica.region), ("KmsKeyId", key),
+            ]
+        )
+    }
+
+    /// How Holdfast's own tags begin.
+    package static let ownTags = "holdfast-"
+
+    static func list(_ tags: [String: String]) -> [(String, String)] {
+        tags.sorted { $0.key < $1.key }.enumerated().flatMap { index, tag in
+            [("Tags.Tag.\(index + 1).Key", tag.key), ("Tags.Tag.\(index + 1).Value", tag.value)]
+        }
+    }
 }

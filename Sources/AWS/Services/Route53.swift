@@ -107,3 +107,142 @@ package struct Route53: Hashable, Sendable {
         AWSRequest(origin: origin, path: "/2013-04-01\(path)", query: query.map { AWSRequest.Pair($0, $1) })
     }
 }
+
+/// A record set of Route 53, as it has it: spelling counts when it is to be deleted.
+package struct RecordSet: Hashable, Sendable {
+    package var name: String
+    package var type: String
+    /// Seconds; `nil` for an alias.
+    package var ttl: Int64?
+    /// Empty for an alias.
+    package var values: [String]
+    package var alias: Alias?
+    /// The rules by which the service chooses this one of several sets, such as `Weight 10`; empty for a plain set.
+    package private(set) var routing: [String] = []
+    /// As the service wrote it. It deletes a set only by all of its settings.
+    private var source: String?
+
+    /// The other name of AWS whose answers count.
+    package struct Alias: Hashable, Sendable {
+        /// The id of the hosted zone that has the name.
+        package var zone: String
+        package var name: String
+
+        package init(of name: String, in zone: String) {
+            self.zone = zone
+            self.name = name
+        }
+
+        fileprivate init?(_ node: XMLNode) {
+            guard let zone = node["HostedZoneId"], let name = node["DNSName"] else { return nil }
+            self.init(of: name, in: zone)
+        }
+
+        fileprivate var xml: String {
+            let health = "<EvaluateTargetHealth>false</EvaluateTargetHealth>"
+            let place = "<HostedZoneId>\(XMLNode.escape(zone))</HostedZoneId><DNSName>\(XMLNode.escape(name))</DNSName>"
+            return "<AliasTarget>\(place)\(health)</AliasTarget>"
+        }
+    }
+
+    package init(name: String, type: String, ttl: Int64, values: [String]) {
+        self.name = name
+        self.type = type
+        self.ttl = ttl
+        self.values = values
+    }
+
+    package init(name: String, type: String, alias: Alias) {
+        self.name = name
+        self.type = type
+        self.alias = alias
+        values = []
+    }
+
+    fileprivate init?(_ node: XMLNode) {
+        guard let name = node["Name"], let type = node["Type"] else { return nil }
+        self.name = name
+        self.type = type
+        // One of the type CNAME leads to another CNAME of the zone.
+        alias = type == "CNAME" ? nil : node.all("AliasTarget").first.flatMap { Alias($0) }
+        ttl = alias == nil ? node["TTL"].flatMap { Int64($0) } : nil
+        values = node.all("ResourceRecords").flatMap { $0.all("ResourceRecord") }.compactMap { $0["Value"] }
+        let plain = ["Name", "Type", "TTL", "ResourceRecords"] + (alias == nil ? [] : ["AliasTarget"])
+        routing = node.children.filter { !plain.contains($0.name) }.map(\.description)
+        source = node.xml
+    }
+
+    var xml: String {
+        if let source { return source }
+        let records = values.map { "<ResourceRecord><Value>\(XMLNode.escape($0))</Value></ResourceRecord>" }.joined()
+        let content = alias?.xml ?? "<TTL>\(ttl ?? 0)</TTL><ResourceRecords>\(records)</ResourceRecords>"
+        return
+            "<ResourceRecordSet><Name>\(XMLNode.escape(name))</Name><Type>\(type)</Type>\(content)</ResourceRecordSet>"
+    }
+}
+
+/// One page of a list of record sets.
+package struct RecordSetPage: Hashable, Sendable {
+    package struct Position: Hashable, Sendable {
+        package var name: String
+        package var type: String?
+        package var identifier: String?
+
+        package init(name: String) { self.name = name }
+    }
+
+    package let sets: [RecordSet]
+    /// Where the next page begins; `nil` for the last page.
+    package let next: Position?
+
+    /// `nil` for anything else than such a list.
+    package init?(_ answer: [UInt8]) {
+        guard let list = XMLNode(answer), let content = list.all("ResourceRecordSets").first else { return nil }
+        let nodes = content.all("ResourceRecordSet")
+        sets = nodes.compactMap { RecordSet($0) }
+        var next = list["NextRecordName"].map { Position(name: $0) }
+        next?.type = list["NextRecordType"]
+        next?.identifier = list["NextRecordIdentifier"]
+        self.next = list["IsTruncated"] == "true" ? next : nil
+        // A set that cannot be read must not look like a missing one.
+        guard sets.count == nodes.count, self.next != nil || list["IsTruncated"] != "true" else { return nil }
+    }
+}
+
+/// Why Route 53 refused a request.
+package struct Route53Refusal: Error, Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
+        /// Something in a change batch does not hold, or is not allowed. Nothing was changed.
+        case batch
+        /// Too many requests. Nothing was changed, and the same may succeed a moment later.
+        case busy
+        /// The service failed on the way.
+        case broken
+        /// The credentials, or this host's clock.
+        case credentials
+        case other
+    }
+
+    package let kind: Kind
+    /// For people.
+    package let failure: AWSFailure
+
+    package init(status: Int, _ answer: [UInt8]) {
+        let root = XMLNode(answer)
+        let error = root?.first("Error")
+        // A refused batch may come as an element of its own.
+        let code = error?["Code"] ?? (root?.name == Self.batch ? Self.batch : "status \(status)")
+        let words = error?["Message"] ?? root?.first("Messages")?["Message"]
+        let general = AWSFailure(code: code, words, status: status, needing: Route53.rights)
+        switch code {
+        case Self.batch: kind = .batch
+        case _ where status == 429 || Self.busy.contains(code): kind = .busy
+        case _ where status >= 500: kind = .broken
+        case _: kind = general.isOurs ? .credentials : .other
+        }
+        failure = kind == .busy ? AWSFailure(general.message, isPassing: true) : general
+    }
+
+    private static let batch = "InvalidChangeBatch"
+    private static let busy = ["Throttling", "ThrottlingException", "PriorRequestNotComplete"]
+}

@@ -1,6 +1,7 @@
 import AWS
 import AgentFile
 import CloudServices
+import Databases
 import Domain
 import Host
 import Ports
@@ -83,4 +84,73 @@ extension LocalCheckRunner {
     private func service(of check: AssignedCheck) -> ServiceDefinition? {
         check.with["service"]?.scalarText.flatMap { services[ServiceName($0)] }
     }
+
+    /// Whether the backups are as the plan demands. A missing or empty directory is the worst answer, and never a sign
+    /// that no backups are needed (failure F6).
+    func lookAtBackups(_ check: AssignedCheck) async -> Observation {
+        guard let name = check.with["backup"]?.scalarText else { return .notRun("the check names no backups") }
+        let start = ContinuousClock.now
+        // An answer that comes late does not count.
+        let seen = await backups.judge(
+            BackupName(name),
+            by: BackupLimits(check.with),
+            within: check.timeout * 9 / 10
+        )
+        let took = ContinuousClock.now - start
+        switch seen {
+        case .failure(let trouble):
+            return Observation(outcome: trouble.isOurs ? .notRun : .failed, summary: trouble.message, took: took)
+        case .success(let judgement):
+            let complaints = judgement.complaints
+            return Observation(
+                outcome: complaints.isEmpty ? .passed : .failed,
+                summary: complaints.isEmpty ? judgement.summary : complaints.joined(separator: "; "),
+                took: took,
+                figures: judgement.figures
+            )
+        }
+    }
+
+    /// Whether a bucket still has what its manifest says.
+    func compareWithManifest(_ check: AssignedCheck) async -> Observation {
+        guard let name = check.with["service"]?.scalarText else { return .notRun("the check names no service") }
+        // An answer that comes late does not count.
+        let end = SystemTime().instant + check.timeout * 9 / 10
+        guard let place = services[ServiceName(name)]?.content(until: end) else {
+            return .notRun("agent.yaml has no service \(name) with s3")
+        }
+        let start = ContinuousClock.now
+        do throws(AWSFailure) {
+            let found = try await ContentComparison(of: place.content, with: place.manifest)
+            let limit = check.with["changed_above"]?.scalarText.flatMap { Int($0) }
+            let complaint = found.complaint(changedAbove: limit)
+            return Observation(
+                outcome: complaint == nil ? .passed : .failed,
+                summary: complaint ?? "all \(found.objects) objects of the manifest are there\(found.changes)",
+                took: .now - start,
+                figures: [
+                    "objects": Double(found.objects), "missing": Double(found.missing),
+                    "damaged": Double(found.damaged), "changed": Double(found.changed),
+                ]
+            )
+        } catch {
+            // Without a list nothing is known of the objects.
+            return .notRun("\(place.content.bucket.name): \(error.message)")
+        }
+    }
+}
+
+extension ContentComparison {
+    /// - Parameter limit: the percentage of the objects that may have been overwritten; `nil` for all.
+    /// - Returns: what people should know; `nil` where all is well.
+    fileprivate func complaint(changedAbove limit: Int?) -> String? {
+        if missing + damaged > 0 {
+            let names = examples.map { String($0.prefix(60)) }.joined(separator: ", ")
+            return "of \(objects) objects \(missing) are missing and \(damaged) damaged, such as \(names)"
+        }
+        guard let limit, changed * 100 > objects * limit else { return nil }
+        return "\(changed) of \(objects) objects were overwritten since the manifest, more than \(limit) %"
+    }
+
+    fileprivate var changes: String { changed == 0 ? "" : ", \(changed) of them overwritten since" }
 }

@@ -1,7 +1,13 @@
+import AWS
 import AgentFile
+import CloudServices
 import ConfigurationFile
+import Databases
 import Domain
+import HTTP
 import Host
+import Ports
+import PostgreSQL
 
 /// The agent's own actions are hooks like any other: each runs this same program with its name. So it has a ledger, a
 /// time limit and an inspection, can be ended at any time, and outlives the agent.
@@ -55,5 +61,135 @@ package struct OwnHooks: Sendable {
             timeout: ConfiguredDuration(CommandLimits.day),
             inspect: ConfiguredCommand(command + ["--inspect"])
         )
+    }
+
+    /// Why hooks would fail if they were ordered now, by their names. It only looks; what cannot be found out now is left out.
+    package static func defects(
+        databases: [DatabaseName: DatabaseDefinition],
+        parameters: [ParameterName: ParameterDefinition],
+        services: [ServiceName: ServiceDefinition],
+        in environment: [String: String]
+    ) async -> [HookName: String] {
+        var defects: [HookName: String] = [:]
+        for (name, database) in databases {
+            for action in database.actions {
+                defects[action.hook(for: name)] = database.defect(of: name, for: action, in: environment)
+            }
+            let more = await database.liveDefects(of: name, in: environment)
+            defects.merge(more) { first, _ in first }
+        }
+        for (name, parameter) in parameters { defects[name.setHook] = await parameter.defectNow() }
+        for (name, service) in services {
+            let order = ServiceOrder(name, [:], environment: environment) { _ in }
+            for action in service.actions {
+                defects[action.hook(for: name)] = await defect { () async throws(PortError) in
+                    try await service.work(action, by: order).rehearse()
+                }
+            }
+        }
+        return defects
+    }
+
+    /// Why RDS will not tell of the instance.
+    fileprivate static func defect(of client: RDSClient, named name: DatabaseName) async -> String? {
+        await defect { () async throws(PortError) in
+            do throws(AWSFailure) { _ = try await client.state() } catch { throw PortError(error, about: "\(name)") }
+        }
+    }
+
+    /// Why the look would fail again; `nil` also where that is unknown.
+    fileprivate static func defect(_ look: () async throws(PortError) -> Void) async -> String? {
+        do throws(PortError) { try await look() } catch { return error.code == .rejected ? error.message : nil }
+        return nil
+    }
+}
+
+extension DatabaseDefinition {
+    /// How clients can get around the fence of the application whose data it has; `nil` where no way is known.
+    ///
+    /// - Throws: where the server does not tell.
+    package func gap(
+        in fences: [ApplicationID: FenceDefinition],
+        of name: DatabaseName,
+        in environment: [String: String]
+    ) async throws(PostgresFailure) -> (application: ApplicationID, reason: String)? {
+        guard let server, let fence = fences[server.application],
+            let text = try? place.connectionString(of: name, in: environment)
+        else { return nil }
+        let seen = await OwnThread.run { () -> Result<String?, PostgresFailure> in
+            Result { () throws(PostgresFailure) in try server.gap(in: fence, of: text, named: name) }
+        }
+        return try seen.get().map { (server.application, $0) }
+    }
+
+    /// What only a running server or RDS can tell.
+    fileprivate func liveDefects(
+        of name: DatabaseName,
+        in environment: [String: String]
+    ) async -> [HookName: String] {
+        if let rds {
+            let client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
+            if let defect = await OwnHooks.defect(of: client, named: name) {
+                return Dictionary(uniqueKeysWithValues: actions.map { ($0.hook(for: name), defect) })
+            }
+        }
+        var defects = await serverDefects(of: name, in: environment)
+        if let client = sourceClient, let defect = await OwnHooks.defect(of: client, named: name) {
+            defects[DatabaseAction.rejoin.hook(for: name)] = defect
+        }
+        if await lacksRightToPromote(of: name, in: environment) {
+            defects[DatabaseAction.promote.hook(for: name)] = ReplicationState.Standby.missingRight
+        }
+        return defects
+    }
+
+    /// Of the hooks that work on the server itself.
+    fileprivate func serverDefects(of name: DatabaseName, in environment: [String: String]) async -> [HookName: String]
+    {
+        guard let server, let text = try? place.connectionString(of: name, in: environment) else { return [:] }
+        let mistake = await OwnThread.run { server.mistakenData(of: text, named: name) }
+        let trouble = mistake == nil ? await server.troubleWithSource(of: name, at: text, in: environment) : nil
+        guard let (defect, concerned) = mistake.map({ ($0, [.fence, .unfence, .rejoin, .follow]) }) ?? trouble?.defect
+        else { return [:] }
+        return Dictionary(uniqueKeysWithValues: actions.filter(concerned.contains).map { ($0.hook(for: name), defect) })
+    }
+
+    fileprivate func lacksRightToPromote(of name: DatabaseName, in environment: [String: String]) async -> Bool {
+        guard hasPlace, let text = try? place.connectionString(of: name, in: environment) else { return false }
+        let state = await OwnThread.run { () -> ReplicationState? in
+            try? ReplicationState(of: text, within: .seconds(10))
+        }
+        guard case .standby(let standby)? = state else { return false }
+        return !standby.mayBePromoted
+    }
+}
+
+extension ParameterDefinition {
+    fileprivate func defectNow() async -> String? {
+        let known = await OwnThread.run { defect() }
+        guard known == nil, parameterStore != nil else { return known }
+        return await OwnHooks.defect { () async throws(PortError) in _ = try await place.has("") }
+    }
+}
+
+extension ServerDefinition {
+    /// How clients can go on writing to the server while the fence is closed; `nil` where no way is known.
+    ///
+    /// - Throws: where the server does not tell.
+    fileprivate func gap(
+        in fence: FenceDefinition,
+        of place: String,
+        named name: DatabaseName
+    ) throws(PostgresFailure) -> String? {
+        guard fence.kind == .nftables, let ports = fence.ports,
+            let open = try ServerState.openPort(of: place, within: .seconds(5)), !ports.contains(open),
+            // Of a server in a container, clients know the published port.
+            let known = try? ConnectionString(place).port, !ports.contains(known)
+        else { return nil }
+        let closed = ports.map(String.init).joined(separator: ", ")
+        return """
+            the server of database \(name) takes connections on port \(open), and the fence closes \(closed) only: clients could go on \
+            writing there; add \(open) to fences.\(application).ports in agent.yaml, then restart the agent
+            """
     }
 }

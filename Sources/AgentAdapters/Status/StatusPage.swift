@@ -78,3 +78,104 @@ extension GuardianStatus {
     /// `nil` without a live lease.
     func leaseRemaining(at now: Instant) -> Duration? { leaseEnd.flatMap { now < $0 ? $0 - now : nil } }
 }
+
+/// The answer to `/lease`, in the form of its JSON.
+struct LeaseDetails: Encodable {
+    struct Application: Encodable {
+        let application: ApplicationID
+        let epoch: UInt64
+        let active: Bool
+        let fenced: Bool
+        /// `null` without a lease.
+        let leaseRemainingMilliseconds: Int64?
+        let margin: Int
+        let timesFoundOpen: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case application, epoch, active, fenced, margin
+            case timesFoundOpen = "times_found_open"
+            case leaseRemainingMilliseconds = "lease_remaining_ms"
+        }
+
+        func encode(to encoder: any Encoder) throws {
+            var container = encoder.container(keyedBy: CodingKeys.self)
+            try container.encode(application, forKey: .application)
+            try container.encode(epoch, forKey: .epoch)
+            try container.encode(active, forKey: .active)
+            try container.encode(fenced, forKey: .fenced)
+            try container.encode(leaseRemainingMilliseconds, forKey: .leaseRemainingMilliseconds)
+            try container.encode(margin, forKey: .margin)
+            try container.encode(timesFoundOpen, forKey: .timesFoundOpen)
+        }
+    }
+
+    let agent: AgentID
+    let region: RegionID
+    let applications: [Application]
+
+    init(_ status: AgentStatus, at now: Instant) {
+        agent = status.agent
+        region = status.region
+        applications = status.guardians.map { guardian in
+            Application(
+                application: guardian.application,
+                epoch: guardian.epoch.rawValue,
+                active: guardian.isActive(at: now),
+                fenced: guardian.isFenced,
+                leaseRemainingMilliseconds: guardian.leaseRemaining(at: now)?.wholeMilliseconds,
+                margin: guardian.margin,
+                timesFoundOpen: guardian.timesFoundOpen
+            )
+        }
+    }
+}
+
+/// The answer to `/metrics`, in the text format of Prometheus
+/// (https://prometheus.io/docs/instrumenting/exposition_formats/).
+struct StatusMetrics {
+    private let guardians: [GuardianStatus]
+    private let age: Duration?
+    private let now: Instant
+
+    init(_ status: AgentStatus?, _ shownAt: Instant?, at now: Instant) {
+        guardians = status?.guardians ?? []
+        age = shownAt.map { now - $0 }
+        self.now = now
+    }
+
+    var text: String {
+        var text = ""
+        add(to: &text, "holdfast_agent_active", "1 while the application is active here under a live lease.") {
+            $0.isActive(at: now) ? 1 : 0
+        }
+        add(to: &text, "holdfast_agent_fenced", "1 while writes are impossible.") { $0.isFenced ? 1 : 0 }
+        add(to: &text, "holdfast_agent_lease_remaining_seconds", "What is left of the write lease.") {
+            ($0.leaseRemaining(at: now) ?? .zero) / .seconds(1)
+        }
+        add(to: &text, "holdfast_agent_lease_margin", "Live grants beyond a majority.") { Double($0.margin) }
+        add(to: &text, "holdfast_agent_fence_found_open", "How often this process found its closed fence open.") {
+            Double($0.timesFoundOpen)
+        }
+        add(to: &text, "holdfast_agent_epoch", "The highest epoch ever seen.") { Double($0.epoch.rawValue) }
+        if let age {
+            let name = "holdfast_agent_status_age_seconds"
+            text +=
+                "# HELP \(name) How long ago the agent's loop ran.\n# TYPE \(name) gauge\n\(name) \(age / .seconds(1))\n"
+        }
+        return text
+    }
+
+    private func add(
+        to text: inout String,
+        _ name: String,
+        _ help: String,
+        _ value: (GuardianStatus) -> Double
+    ) {
+        guard !guardians.isEmpty else { return }
+        text += "# HELP \(name) \(help)\n# TYPE \(name) gauge\n"
+        for guardian in guardians {
+            // Names are well formed, so the label needs no escapes.
+            text += "\(name){application=\"\(guardian.application)\"} \(value(guardian))\n"
+        }
+    }
+}

@@ -1,5 +1,7 @@
+import AWS
 import AgentFile
 import Domain
+import HTTP
 import Host
 import Logging
 import Ports
@@ -46,5 +48,51 @@ extension ParameterDefinition {
         guard !value.isEmpty else { throw PortError(.rejected, "the value is empty: applications would find nothing") }
         guard !value.contains(where: \.isNewline) else { throw PortError(.rejected, "the value is not one line") }
         try await place.set(to: value)
+    }
+}
+
+/// A parameter in the Parameter Store of AWS Systems Manager.
+struct ParameterStore: ParameterPlace {
+    private let parameter: StoredParameter
+    private let client: AWSClient
+
+    /// - Parameters:
+    ///   - name: the full name of the parameter, with its path.
+    ///   - service: the store.
+    init(_ name: String, of service: AWSServiceDefinition) {
+        parameter = StoredParameter(name, region: service.regionCode, endpoint: service.origin)
+        client = service.makeClient(of: "ssm", over: WebClient())
+    }
+
+    /// The store is asked only when the value is set.
+    func defect() -> String? { nil }
+
+    /// Creates no parameter by a wrong name, and no new version without a change.
+    func set(to value: String) async throws(PortError) {
+        let present = try await content()
+        guard present.value != value else { return }
+        do throws(AWSFailure) {
+            let key = present.isSecure ? try StoredParameter.key(in: try await ask(parameter.readingKey)) : nil
+            _ = try await ask(parameter.setting(to: value, encryptedWith: key))
+        } catch {
+            // It may have been set although the answer was lost.
+            if (try? await has(value)) == true { return }
+            throw PortError(error, about: parameter.name)
+        }
+    }
+
+    func has(_ value: String) async throws(PortError) -> Bool { try await content().value == value }
+
+    private func content() async throws(PortError) -> StoredParameter.Content {
+        do throws(AWSFailure) { return try StoredParameter.content(in: try await ask(parameter.reading)) } catch {
+            // Then nothing is known of the parameter itself.
+            let isUnseen = error.isOurs || error.isPassing
+            let name = isUnseen ? "\(parameter.name) cannot be read" : parameter.name
+            throw PortError(error.isPassing ? .unavailable : .rejected, "\(name): \(error.message)")
+        }
+    }
+
+    private func ask(_ request: AWSRequest) async throws(AWSFailure) -> [UInt8] {
+        try await client.ask(request) { AWSFailure(status: $0.status ?? 0, $0.body, about: parameter) }
     }
 }

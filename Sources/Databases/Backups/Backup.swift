@@ -1,4 +1,6 @@
 import Domain
+import FoundationEssentials
+import Host
 
 /// One complete backup, as its files describe it.
 struct Backup: Hashable, Sendable {
@@ -44,4 +46,90 @@ struct Backup: Hashable, Sendable {
 extension Backup: Comparable {
     /// The older one comes first.
     static func < (left: Backup, right: Backup) -> Bool { (left.begin, left.name) < (right.begin, right.name) }
+}
+
+/// The manifest of a backup, which `pg_basebackup` writes last (PostgreSQL 15, chapter 77, "Backup Manifest Format").
+///
+/// It has one line for each file, so only its beginning and its end are read.
+struct BackupManifest: Hashable {
+    static let name = "backup_manifest"
+
+    /// When the server began the backup.
+    var begin: Timestamp
+    var log: Backup.Log
+    /// Whether some files contain only changes (PostgreSQL 17).
+    var isIncremental: Bool
+
+    /// `nil` if there is no readable manifest.
+    init?(at path: String) {
+        guard let file = OpenFile(at: path), let (begin, isIncremental) = Self.begin(in: file), let size = file.size,
+            let end = file.bytes(at: max(size - Self.tail, 0), atMost: Self.tail)
+        else { return nil }
+        self.init(begin: begin, isIncremental: isIncremental, end: end)
+    }
+
+    /// Reads its end, ``tail`` bytes of it; `nil` if that does not show which log the backup needs.
+    init?(begin: Timestamp, isIncremental: Bool, end: [UInt8]) {
+        guard let log = Self.log(in: String(decoding: end, as: UTF8.self)) else { return nil }
+        (self.begin, self.log, self.isIncremental) = (begin, log, isIncremental)
+    }
+
+    private static func begin(in file: borrowing OpenFile) -> (Timestamp, isIncremental: Bool)? {
+        var (lines, offset) = (LineCutter(), 0)
+        while let piece = file.bytes(at: offset, atMost: 65_536), !piece.isEmpty {
+            if let begin = begin(in: lines.cut(piece)) { return begin }
+            offset += piece.count
+        }
+        return nil
+    }
+
+    /// The time of the label, if it is in these lines. The label is the first file that is made; only labels of other
+    /// tablespaces can come before it.
+    ///
+    /// The same piece lists hundreds of other files. In an incremental backup nearly every table has a name that
+    /// contains `INCREMENTAL`.
+    static func begin(in lines: [String]) -> (Timestamp, isIncremental: Bool)? {
+        // Such as 2026-12-17 15:10:38 GMT.
+        let words =
+            lines.first { $0.contains(#""Path": "backup_label""#) }
+            .flatMap { value(of: "Last-Modified", in: $0) }?.split(separator: " ") ?? []
+        guard words.count == 3, let begin = Timestamp("\(words[0])T\(words[1]).000Z") else { return nil }
+        return (begin, lines.contains { $0.contains("/INCREMENTAL.") })
+    }
+
+    /// A backup of a standby may span a promotion. It needs the log from the first of its ranges on.
+    private static func log(in end: String) -> Backup.Log? {
+        end.split(separator: "\n").compactMap { line -> Backup.Log? in
+            guard let timeline = value(of: "Timeline", in: line).flatMap({ Int($0) }),
+                let start = value(of: "Start-LSN", in: line).flatMap({ LogPosition($0) })
+            else { return nil }
+            return Backup.Log(timeline: timeline, start: start)
+        }.min { $0.start < $1.start }
+    }
+
+    /// The value of `"name": value` in a line, without its quotes.
+    private static func value(of name: String, in line: some StringProtocol) -> String? {
+        guard let mark = line.firstRange(of: "\"\(name)\": ") else { return nil }
+        return String(line[mark.upperBound...].prefix { $0 != "," && $0 != "}" }.filter { $0 != "\"" }).trimmed
+    }
+
+    static let tail = 4096
+}
+
+extension Backup.Log {
+    /// The files that begin with the label of a backup, where they are not compressed.
+    static let labels = ["backup_label", "base.tar"]
+
+    /// Where the predecessor of an incremental backup began, according to its label; `nil` where the label does not
+    /// tell.
+    init?(before label: String) {
+        func value(_ name: String) -> String? {
+            label.firstRange(of: "INCREMENTAL FROM \(name): ").map {
+                String(label[$0.upperBound...].prefix { !$0.isWhitespace })
+            }
+        }
+        guard let start = value("LSN").flatMap({ LogPosition($0) }), let timeline = value("TLI").flatMap({ Int($0) })
+        else { return nil }
+        self.init(timeline: timeline, start: start)
+    }
 }

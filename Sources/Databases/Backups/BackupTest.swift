@@ -1,5 +1,6 @@
 import AgentFile
 import Domain
+import Glibc
 import HTTP
 import Host
 import Ports
@@ -205,4 +206,44 @@ package struct BackupTest: Sendable {
     }
 
     private static let clearings = 10
+}
+
+/// The free space of a shared file system. A tenth of the file system must stay free.
+struct FreeRoom: Sendable {
+    let path: String
+
+    /// - Throws: ``PortError/Code/rejected`` when less than that would stay free after so many bytes.
+    func require(_ bytes: Int64 = 0) throws(PortError) {
+        var status = statvfs()
+        guard statvfs(path, &status) == 0 else {
+            throw PortError(.rejected, "the free space of \(path) cannot be read: \(errorText(errno))")
+        }
+        let block = Int64(status.f_frsize)
+        let (free, kept) = (Int64(status.f_bavail) * block, Int64(status.f_blocks) * block / 10)
+        guard free - kept < bytes else { return }
+        let need = bytes > 0 ? "\(bytes.asSize) are needed there and " : ""
+        throw PortError(.rejected, "\(path) has \(free.asSize) free: \(need)\(kept.asSize) must stay free")
+    }
+
+    /// Does the work, and stops it when it uses too much space.
+    func bound(_ work: @escaping @Sendable () async throws(PortError) -> Void) async throws(PortError) {
+        let result = await withTaskGroup(of: Result<Void, PortError>.self) { group in
+            group.addTask {
+                do throws(PortError) { return .success(try await work()) } catch { return .failure(error) }
+            }
+            group.addTask { .failure(await exhaustion()) }
+            let first = await group.next() ?? .success(())
+            group.cancelAll()
+            return first
+        }
+        try result.get()
+    }
+
+    /// Why it cannot go on.
+    private func exhaustion() async -> PortError {
+        while (try? await Task.sleep(for: .seconds(1))) != nil {
+            do throws(PortError) { try require() } catch { return error }
+        }
+        return PortError(.rejected, "it was stopped")
+    }
 }

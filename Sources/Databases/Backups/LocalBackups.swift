@@ -1,5 +1,9 @@
+import AgentFile
+import CLinux
 import Domain
 import FoundationEssentials
+import Glibc
+import Host
 import Ports
 import Synchronization
 
@@ -60,5 +64,151 @@ final class LocalBackups: BackupStore {
         print: @escaping @Sendable (String) -> Void
     ) async throws(PortError) -> ReadableBackup {
         ReadableBackup(path: directory.path(of: backup.name), log: directory.log)
+    }
+}
+
+/// Reads the backups in a directory. It blocks for as long as the disk does.
+struct BackupDirectory: Sendable {
+    /// A directory that was complete. It is not read again as long as it does not change.
+    struct Known: Hashable {
+        var top: FileTree
+        var backup: Backup
+    }
+
+    let definition: BackupDefinition
+    let directory: String
+    /// Where the log is archived; `nil` where it is not.
+    let log: String?
+
+    /// - Parameters:
+    ///   - now: the time.
+    ///   - known: what the last look found; replaced by what this one finds.
+    /// - Returns: the backups.
+    /// - Throws: why the backups cannot be judged.
+    func look(at now: Timestamp, _ known: inout [String: Known]) throws(BackupTrouble) -> BackupSight {
+        let names = try Self.names(in: directory).filter(definition.isMeant)
+        var sight = BackupSight(whole: [], unfinished: [])
+        var standing: [String: Known] = [:]
+        for name in names.sorted() {
+            // A link leads to a backup that is counted by its own name, or that is gone.
+            guard let top = FileTree(at: path(of: name), isWhole: false) else { continue }
+            let old = known[name].flatMap { $0.top == top ? $0.backup : nil }
+            guard let backup = old ?? FileTree(at: path(of: name)).flatMap({ backup(name, $0, at: now) }) else {
+                sight.unfinished.append(name)
+                continue
+            }
+            sight.whole.append(backup)
+            if top.isDirectory, now - backup.end >= Backup.unchanging {
+                standing[name] = Known(top: top, backup: backup)
+            }
+        }
+        known = standing
+        sight.whole.sort()
+        sight.leaveOutBrokenChains()
+        sight.log = try log(from: sight.whole)
+        return sight
+    }
+
+    func path(of name: String) -> String { "\(directory)/\(name)" }
+
+    // MARK: Backups
+
+    /// `nil` for an incomplete backup.
+    private func backup(_ name: String, _ tree: FileTree, at now: Timestamp) -> Backup? {
+        guard now - tree.end >= Backup.settled else { return nil }
+        var backup = Backup(name: name, begin: tree.begin, end: tree.end, bytes: tree.bytes)
+        guard tree.isDirectory, let files = try? Self.names(in: path(of: name)) else { return backup }
+        if let manifest = BackupManifest(at: "\(path(of: name))/\(BackupManifest.name)") {
+            (backup.begin, backup.log) = (manifest.begin, manifest.log)
+            if manifest.isIncremental {
+                let labels = Backup.Log.labels.lazy.compactMap { TextFile.read("\(path(of: name))/\($0)") }
+                backup.kind = .incremental(since: labels.first.flatMap { Backup.Log(before: $0) })
+            }
+            return backup
+        }
+        backup.hasSums = files.contains(Backup.sums)
+        // The manifest is written last: without it, the backup was interrupted.
+        return files.contains(where: Backup.isOfDatabase) ? nil : backup
+    }
+
+    // MARK: The log
+
+    private func log(from backups: [Backup]) throws(BackupTrouble) -> BackupSight.Log? {
+        guard let directory = self.log else { return nil }
+        return BackupSight.Log(try archive(in: directory), after: backups) { archive, segment in
+            FileTree(at: "\(directory)/\(archive.name(of: segment))")?.end
+        }
+    }
+
+    /// The archived log; `nil` while there is none.
+    private func archive(in directory: String) throws(BackupTrouble) -> LogArchive? {
+        var names = try Self.names(in: directory)
+        let segments = names.filter(LogArchive.isSegment).sorted()
+        func bytes(_ name: String) -> Int64 { FileTree(at: "\(directory)/\(name)")?.bytes ?? 0 }
+        guard let first = segments.first, let newest = segments.last else { return nil }
+        let size = bytes(first)
+        guard LogArchive.segmentSizes.contains(size) else { return nil }
+        // It may still be on its way into the archive.
+        if bytes(newest) < size { names.removeAll { $0 == newest } }
+        return LogArchive(names, segmentBytes: UInt64(size)) { timeline in
+            TextFile.read("\(directory)/\(LogArchive.history(of: timeline))")
+        }
+    }
+
+    private static func names(in directory: String) throws(BackupTrouble) -> [String] {
+        guard access(directory, R_OK | X_OK) == 0 else {
+            let isMissing = errno == ENOENT || errno == ENOTDIR
+            let hint = isMissing ? " (is it mounted?)" : ""
+            throw BackupTrouble(
+                message: "\(directory) cannot be read: \(errorText(errno))\(hint)",
+                isOurs: errno == EACCES
+            )
+        }
+        do { return try FileManager.default.contentsOfDirectory(atPath: directory) } catch {
+            throw BackupTrouble(message: "\(directory) cannot be read: \(error.systemReason)", isOurs: false)
+        }
+    }
+}
+
+/// A file, or a directory with all below it. Links are not followed.
+struct FileTree: Hashable {
+    var isDirectory: Bool
+    var bytes: Int64
+    /// When it was made, or last changed itself, whichever is earlier: a copy is newer than its original.
+    var begin: Timestamp
+    /// When anything in it last changed.
+    var end: Timestamp
+
+    /// `nil` for anything else than a file or directory, and for one that cannot be read or has gone meanwhile.
+    ///
+    /// - Parameters:
+    ///   - path: the file or directory.
+    ///   - isWhole: whether the contents of a directory are read too.
+    init?(at path: String, isWhole: Bool = true) {
+        var status = statx()
+        let mask = UInt32(STATX_BASIC_STATS) | UInt32(STATX_BTIME)
+        guard statx(AT_FDCWD, path, AT_SYMLINK_NOFOLLOW, mask, &status) == 0 else { return nil }
+        let kind = mode_t(status.stx_mode) & S_IFMT
+        guard kind == S_IFREG || kind == S_IFDIR else { return nil }
+        let changed = Timestamp(status.stx_mtime)
+        // Not every file system stores when a file was made.
+        let isMadeKnown = status.stx_mask & UInt32(STATX_BTIME) != 0
+        begin = isMadeKnown ? min(changed, Timestamp(status.stx_btime)) : changed
+        end = changed
+        isDirectory = kind == S_IFDIR
+        bytes = isDirectory ? 0 : Int64(clamping: status.stx_size)
+        guard isDirectory, isWhole else { return }
+        guard let names = try? FileManager.default.contentsOfDirectory(atPath: path) else { return nil }
+        for name in names {
+            guard let part = FileTree(at: "\(path)/\(name)") else { continue }
+            bytes += part.bytes
+            end = max(end, part.end)
+        }
+    }
+}
+
+extension Timestamp {
+    fileprivate init(_ time: statx_timestamp) {
+        self.init(milliseconds: time.tv_sec * 1000 + Int64(time.tv_nsec) / 1_000_000)
     }
 }

@@ -1,3 +1,4 @@
+import AgentFile
 import Host
 import Ports
 import Synchronization
@@ -76,4 +77,123 @@ private final class ServerLog: Sendable {
             return lines.contains { $0.contains("database system is ready to accept ") }
         }
     }
+}
+
+/// The files of a server, made from a base backup and ready to be started.
+struct RestoredCopy: Sendable {
+    let programs: ScratchPrograms
+    let definition: RestoreDefinition
+    let print: @Sendable (String) -> Void
+
+    /// - Parameter backup: a directory that `pg_basebackup` has made, of files or of archives.
+    /// - Throws: what is wrong with the backup.
+    func make(of backup: ReadableBackup) async throws(PortError) {
+        try await programs.run(["sh", "-c", Self.unpack, "sh", backup.path])
+        print("comparing it with its manifest")
+        // The log is read later, when it is applied.
+        try await programs.run(["\(definition.programs)/pg_verifybackup", "--no-parse-wal", "--quiet", "data"])
+        try await programs.run(["sh", "-c", Self.prepare, "sh", ScratchServer.settings, backup.log ?? ""])
+    }
+
+    /// Tablespaces become directories of the copy, wherever they were.
+    private static let unpack = #"""
+        set -eu
+        if [ -e "$1/PG_VERSION" ]; then
+            cp -RL --preserve=mode,timestamps "$1" data
+            exit
+        fi
+        mkdir data
+        for archive in "$1"/*.tar*; do
+            name=${archive##*/}
+            case ${name%%.*} in
+                base) part=. ;;
+                pg_wal) part=pg_wal ;;
+                *) part=pg_tblspc/${name%%.*} ;;
+            esac
+            mkdir -p "data/$part"
+            tar -xf "$archive" -C "data/$part"
+        done
+        cp "$1/backup_manifest" data/
+        """#
+
+    /// The other server's configuration is not kept: it says where to archive, which server to follow and what to load.
+    private static let prepare = #"""
+        set -eu
+        chmod 700 data
+        rm -f data/postgresql.auto.conf data/standby.signal data/recovery.signal data/tablespace_map data/postmaster.*
+        printf '%s\n' "$1" >data/postgresql.conf
+        echo 'local all all trust' >data/pg_hba.conf
+        : >data/pg_ident.conf
+        # A server needs these, and a bucket keeps no empty directories.
+        (cd data && mkdir -p pg_commit_ts pg_dynshmem pg_logical/mappings pg_logical/snapshots pg_notify pg_replslot pg_serial \
+            pg_snapshots pg_stat pg_stat_tmp pg_subtrans pg_tblspc pg_twophase pg_wal/archive_status)
+        [ -z "$2" ] || { ln -s "$2" log && : >data/recovery.signal; }
+        """#
+}
+
+/// Runs programs that can write to one directory only and have no network.
+///
+/// A restored server must not change anything of its original, which may run on the same host. The log contains the
+/// paths of tablespaces, and applying it first removes what is at these paths (PostgreSQL 15, `tablespace.c`). So the
+/// kernel shows every other file system read-only, and no network.
+struct ScratchPrograms: Sendable {
+    let directory: String
+    let user: String
+
+    /// The command that runs a program in this way, in the directory; it ends with this process.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` if there is no such user.
+    func command(_ arguments: [String]) throws(PortError) -> Command {
+        guard let account = Account(name: user) else {
+            throw PortError(.rejected, "there is no user \(user) on this host")
+        }
+        let environment = account.environment.merging(Command.plainSpeech) { $1 }
+        let enclosed = Command.withoutSecrets + Self.modest + Self.enclosed + [directory]
+        return Command(enclosed + account.setpriv + Command.endingWithThis + arguments, environment: environment)
+    }
+
+    /// Runs a program to its end, or until the task is cancelled.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` with its last words when it fails.
+    func run(_ arguments: [String]) async throws(PortError) {
+        let (end, lastWords) = await Self.end(of: try command(arguments))
+        guard end != .exited(0) else { return }
+        throw PortError(.rejected, lastWords.isEmpty ? "\(arguments[0]): \(end.summary)" : lastWords)
+    }
+
+    /// How a program ends, by itself or because the task is cancelled.
+    static func end(of command: Command) async -> (end: CommandEnd, lastWords: String) {
+        let run = CommandRun(command, limits: limits)
+        return await withTaskCancellationHandler {
+            await run.runQuietly()
+        } onCancel: {
+            run.stop()
+        }
+    }
+
+    /// A server needs time to end its processes.
+    static let limits = CommandLimits(
+        timeout: CommandLimits.day,
+        grace: .seconds(30),
+        starting: CommandLimits.patientStart
+    )
+
+    private static let enclosed = [
+        "unshare", "--mount", "--net", "--propagation", "private", "--", "sh", "-c", enclosure, "sh",
+    ]
+    /// In /proc/self/mountinfo a blank is written as \040 (proc(5)).
+    private static let enclosure = #"""
+        set -eu
+        own=$(realpath "$1")
+        mount --bind "$own" "$own"
+        while read -r _ _ _ _ point _; do
+            point=$(printf %b "$point")
+            [ "$point" = "$own" ] || [ ! -e "$point" ] || mount -o remount,bind,ro "$point"
+        done </proc/self/mountinfo
+        cd "$own"
+        shift
+        exec "$@"
+        """#
+    /// The agent has priority over everything else on its host; these programs have the lowest.
+    private static let modest = ["choom", "-n", "1000", "--", "nice", "-n", "19", "ionice", "-c", "3"]
 }

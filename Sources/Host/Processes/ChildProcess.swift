@@ -100,3 +100,162 @@ package func errorText(_ number: Int32) -> String {
     strerror_r(number, &buffer, buffer.count)
     return String(decoding: buffer.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
 }
+
+/// A command in the form that posix_spawn(3) takes: complete arguments and environment, with setpriv(1) to change the
+/// user.
+///
+/// posix_spawn cannot change the user, and fork(2) from a process with threads is not safe; setpriv of util-linux, which is
+/// on every Debian, changes it and then becomes the command, with the same process id.
+struct PreparedCommand {
+    private let arguments: [String]
+    private let environment: [String]
+
+    /// A held command does nothing before it has read ``word``, and reads nothing else.
+    static func prepare(_ command: Command, isHeld: Bool) -> Result<PreparedCommand, ChildProcess.StartFailure> {
+        var environment = inheritedEnvironment()
+        var arguments = command.arguments
+        guard let program = arguments.first, !program.isEmpty else {
+            return .failure(ChildProcess.StartFailure(reason: "the command is empty"))
+        }
+        if let user = command.user {
+            guard let account = Account(name: user) else {
+                return .failure(ChildProcess.StartFailure(reason: "there is no user \(user) on this host"))
+            }
+            environment.merge(account.environment) { $1 }
+            if account.id != geteuid() { arguments = account.setpriv + arguments }
+        }
+        environment.merge(command.environment) { $1 }
+        if isHeld { arguments = gate + arguments }
+        let lines = environment.map { "\($0)=\($1)" }.sorted()
+        guard (arguments + lines).allSatisfy({ !$0.utf8.contains(0) }) else {
+            return .failure(ChildProcess.StartFailure(reason: "an argument or a parameter contains a zero byte"))
+        }
+        return .success(PreparedCommand(arguments: arguments, environment: lines))
+    }
+
+    /// Releases a held command: a shell waits for this word, and then becomes the command.
+    static let word = "go\n"
+    private static let gate = ["/bin/sh", "-c", #"read -r word && exec "$@" </dev/null"#, "sh"]
+
+    /// Starts the program; returns an error number or 0.
+    func spawn(_ pid: inout pid_t, input: Int32, output: Int32) -> Int32 {
+        func start(_ arguments: [String]) -> Int32 {
+            Spawn.start(&pid, arguments, environment, in: "/", input: input, output: output, errors: output)
+        }
+        let error = start(arguments)
+        // A script without `#!` runs in a shell, as it does by hand and where it is held or run as another user.
+        return error == ENOEXEC ? start(["/bin/sh", "-c", #"exec "$@""#, "sh"] + arguments) : error
+    }
+
+    /// The agent's environment without the variables that are meant for the agent alone (sd_notify(3),
+    /// sd_listen_fds(3)), and with those that a login sets: systemd gives no `HOME` to services of root.
+    private static func inheritedEnvironment() -> [String: String] {
+        var variables = ownAccount?.environment ?? [:]
+        variables["PATH"] = usualPath
+        var next = environ
+        while let line = next.pointee {
+            let parts = String(cString: line).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            if parts.count == 2, !ownVariables.contains(String(parts[0])) {
+                variables[String(parts[0])] = String(parts[1])
+            }
+            next += 1
+        }
+        return variables
+    }
+
+    private static let ownAccount = Account(id: geteuid())
+    static let usualPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+    private static let ownVariables: Set = [
+        "NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID", "LISTEN_FDS", "LISTEN_PID", "LISTEN_FDNAMES",
+    ]
+}
+
+package enum Spawn {
+    /// Starts a program in a session of its own, with the usual signals and no other files than these three. Its arguments begin with the
+    /// program, a path or a name in `PATH`; the environment has `NAME=VALUE` each.
+    ///
+    /// - Returns: an error number, or 0 and the process id.
+    package static func start(
+        _ pid: inout pid_t,
+        _ arguments: [String],
+        _ environment: [String],
+        in directory: String? = nil,
+        input: Int32,
+        output: Int32,
+        errors: Int32
+    ) -> Int32 {
+        var attributes = posix_spawnattr_t()
+        posix_spawnattr_init(&attributes)
+        defer { posix_spawnattr_destroy(&attributes) }
+        var signals = sigset_t()
+        sigfillset(&signals)
+        posix_spawnattr_setsigdefault(&attributes, &signals)
+        sigemptyset(&signals)
+        posix_spawnattr_setsigmask(&attributes, &signals)
+        posix_spawnattr_setflags(
+            &attributes,
+            holdfast_spawn_setsid | Int16(POSIX_SPAWN_SETSIGDEF) | Int16(POSIX_SPAWN_SETSIGMASK)
+        )
+
+        var actions = posix_spawn_file_actions_t()
+        posix_spawn_file_actions_init(&actions)
+        defer { posix_spawn_file_actions_destroy(&actions) }
+        posix_spawn_file_actions_adddup2(&actions, input, 0)
+        posix_spawn_file_actions_adddup2(&actions, output, 1)
+        posix_spawn_file_actions_adddup2(&actions, errors, 2)
+        posix_spawn_file_actions_addclosefrom_np(&actions, 3)
+        if let directory { posix_spawn_file_actions_addchdir_np(&actions, directory) }
+
+        var argv: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) } + [nil]
+        var envp: [UnsafeMutablePointer<CChar>?] = environment.map { strdup($0) } + [nil]
+        defer { for pointer in argv + envp { free(pointer) } }
+        return posix_spawnp(&pid, arguments[0], &actions, &attributes, &argv, &envp)
+    }
+}
+
+/// A pipe whose ends close automatically.
+final class Pipe {
+    private(set) var readEnd: Int32
+    private(set) var writeEnd: Int32
+
+    init?() {
+        var ends: [Int32] = [-1, -1]
+        guard pipe(&ends) == 0 else { return nil }
+        (readEnd, writeEnd) = (ends[0], ends[1])
+        // Another thread may spawn between the two calls, but spawning closes all descriptors except the first three.
+        for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
+    }
+
+    deinit {
+        if readEnd >= 0 { close(readEnd) }
+        if writeEnd >= 0 { close(writeEnd) }
+    }
+
+    /// Writes the text for a later reader, and closes the end. Returns false if it does not fit, or there is no reader.
+    func fill(with text: String) -> Bool {
+        var text = text
+        ignoreBrokenPipes()
+        let isWritten = text.withUTF8 { bytes in
+            bytes.count <= Command.longestInput
+                && (bytes.isEmpty || write(writeEnd, bytes.baseAddress, bytes.count) == bytes.count)
+        }
+        close(writeEnd)
+        writeEnd = -1
+        return isWritten
+    }
+
+    /// Writing to a pipe without a reader must not end this process, and none of its threads needs the signal.
+    private func ignoreBrokenPipes() {
+        var brokenPipe = sigset_t()
+        sigemptyset(&brokenPipe)
+        sigaddset(&brokenPipe, SIGPIPE)
+        pthread_sigmask(SIG_BLOCK, &brokenPipe, nil)
+    }
+
+    /// Returns the read end, non-blocking.
+    func takeReadEnd() -> Int32 {
+        defer { readEnd = -1 }
+        _ = fcntl(readEnd, F_SETFL, O_NONBLOCK)
+        return readEnd
+    }
+}

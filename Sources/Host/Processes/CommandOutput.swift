@@ -1,3 +1,67 @@
+import Synchronization
+
+/// Cuts the output of a program into lines.
+package struct LineCutter {
+    private var line: [UInt8] = []
+    private var isTooLong = false
+
+    package init() {}
+
+    /// The lines that end in this piece. Lines that are too long are cut.
+    package mutating func cut(_ piece: some Sequence<UInt8>) -> [String] {
+        var lines: [String] = []
+        for byte in piece {
+            if byte == UInt8(ascii: "\n") {
+                lines.append(endLine())
+            } else if line.count < Self.longestLine {
+                line.append(byte)
+            } else {
+                isTooLong = true
+            }
+        }
+        return lines
+    }
+
+    /// What has been printed since the last line, as a line of its own; `nil` if there is nothing.
+    package mutating func rest() -> String? { line.isEmpty ? nil : endLine() }
+
+    private mutating func endLine() -> String {
+        defer {
+            line = []
+            isTooLong = false
+        }
+        return String(decoding: line, as: UTF8.self) + (isTooLong ? "…" : "")
+    }
+
+    private static let longestLine = 4096
+}
+
+/// The end of a command's output.
+package final class OutputTail: Sendable {
+    private let bytes = Mutex<[UInt8]>([])
+
+    private let size: Int
+
+    /// - Parameter size: how many bytes are kept; by default enough for an error message.
+    package init(size: Int = 512) { self.size = size }
+
+    package func append(_ piece: some Sequence<UInt8>) {
+        bytes.withLock { bytes in
+            bytes += piece
+            if bytes.count > size { bytes.removeFirst(bytes.count - size) }
+        }
+    }
+
+    /// The last lines, joined into one.
+    package var text: String { lines.joined(separator: " | ") }
+
+    /// The last lines, as a terminal shows them.
+    package var lines: [String] {
+        let text = String(decoding: bytes.withLock { $0 }, as: UTF8.self)
+        return text.split(whereSeparator: \.isNewline).map { String($0).asShown.trimmed }
+    }
+}
+
 extension String {
     /// A line as a terminal shows it: without colours and other control sequences (ECMA-48), and with only the last
     /// state of a progress bar that overwrites itself.
