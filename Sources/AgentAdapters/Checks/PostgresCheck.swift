@@ -1,6 +1,5 @@
 import Databases
 import Domain
-import HTTP
 import PostgreSQL
 
 // The checks `postgres` and `postgres.replication`.

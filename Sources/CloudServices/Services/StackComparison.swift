@@ -14,7 +14,11 @@ package struct StackComparison: ServiceWork {
     private let client: AWSClient
     private let print: @Sendable (String) -> Void
 
-    package init(_ definition: StackDefinition, at service: AWSServiceDefinition, print: @escaping @Sendable (String) -> Void) {
+    package init(
+        _ definition: StackDefinition,
+        at service: AWSServiceDefinition,
+        print: @escaping @Sendable (String) -> Void
+    ) {
         self.definition = definition
         self.print = print
         stack = CloudFormationStack(definition.stack, in: service.regionCode, endpoint: service.origin)

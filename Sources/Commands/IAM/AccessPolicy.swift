@@ -86,7 +86,8 @@ extension AccessPolicy {
         }
         for (name, parameter) in agent.parameters.byName() {
             let uses = steps.map(\.with) + plan.checks.map(\.with)
-            guard let stored = parameter.parameterStore, uses.contains(where: { $0["parameter"]?.scalarText == name }) else {
+            guard let stored = parameter.parameterStore, uses.contains(where: { $0["parameter"]?.scalarText == name })
+            else {
                 continue
             }
             let path = stored.own.name.hasPrefix("/") ? String(stored.own.name.dropFirst()) : stored.own.name

@@ -2,7 +2,6 @@ import AWS
 import AgentFile
 import CloudServices
 import HTTP
-import Ports
 
 extension DatabaseDefinition {
     /// Asks about the instance that takes the place of this one after a move; `nil` where agent.yaml names none.

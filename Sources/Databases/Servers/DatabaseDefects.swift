@@ -1,5 +1,4 @@
 import AgentFile
-import ConfigurationFile
 import Domain
 import Glibc
 import Host
@@ -14,7 +13,8 @@ extension DatabaseDefinition {
     }
 
     /// The first defect that would make this action fail.
-    package func defect(of name: DatabaseName, for action: DatabaseAction, in environment: [String: String]) -> String? {
+    package func defect(of name: DatabaseName, for action: DatabaseAction, in environment: [String: String]) -> String?
+    {
         let isAboutOthers =
             switch action {
             case .promote, .fence: false
@@ -27,19 +27,6 @@ extension DatabaseDefinition {
 }
 
 extension DatabaseDefinition.Place {
-    /// The connection string. It is read for each use, so that a changed password needs no restart.
-    ///
-    /// - Throws: ``PortError/Code/rejected`` when it cannot be read.
-    package func connectionString(of name: DatabaseName, in environment: [String: String]) throws(PortError) -> String {
-        if let file {
-            if let text = TextFile.value(file.path) { return text }
-            throw PortError(.rejected, "database \(name): \(file) cannot be read: \(errorText(errno))")
-        }
-        let variable = variable ?? ""
-        if let text = environment[variable] { return text }
-        throw PortError(.rejected, "database \(name): the agent's environment has no variable \(variable)")
-    }
-
     fileprivate func defect(of name: DatabaseName, in environment: [String: String]) -> String? {
         do throws(PortError) { _ = try connectionString(of: name, in: environment) } catch { return error.message }
         return nil
@@ -60,14 +47,6 @@ extension ServerDefinition {
             defects.append("\(key).\(name): \(defect)")
         }
         return defects
-    }
-}
-
-extension TextFile {
-    /// The one value that people have saved in a file, such as a connection string; `nil` if it cannot be read, and then
-    /// `errno` says why.
-    package static func value(_ path: String) -> String? {
-        bytes(path, atMost: longest).map { SavedValue.text(of: $0).trimmed }
     }
 }
 
@@ -159,13 +138,5 @@ package enum SourceTrouble: Sendable {
         case .missingRights(let text): (text, [.rejoin])
         case .silence: nil
         }
-    }
-}
-
-extension ConnectionString {
-    /// Added to a message that the other server cannot be reached: says so if the address belongs to this host.
-    var noteOnAddress: String {
-        guard let host, HostAddresses.all.contains(host) else { return "" }
-        return "; \(host) is an address of this host itself"
     }
 }

@@ -1,0 +1,38 @@
+import AgentFile
+import ConfigurationFile
+import Domain
+import Glibc
+import Host
+import Ports
+import PostgreSQL
+
+extension DatabaseDefinition.Place {
+    /// The connection string. It is read for each use, so that a changed password needs no restart.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` when it cannot be read.
+    package func connectionString(of name: DatabaseName, in environment: [String: String]) throws(PortError) -> String {
+        if let file {
+            if let text = TextFile.value(file.path) { return text }
+            throw PortError(.rejected, "database \(name): \(file) cannot be read: \(errorText(errno))")
+        }
+        let variable = variable ?? ""
+        if let text = environment[variable] { return text }
+        throw PortError(.rejected, "database \(name): the agent's environment has no variable \(variable)")
+    }
+}
+
+extension TextFile {
+    /// The one value that people have saved in a file, such as a connection string; `nil` if it cannot be read, and then
+    /// `errno` says why.
+    package static func value(_ path: String) -> String? {
+        bytes(path, atMost: longest).map { SavedValue.text(of: $0).trimmed }
+    }
+}
+
+extension ConnectionString {
+    /// Added to a message that the other server cannot be reached: says so if the address belongs to this host.
+    var noteOnAddress: String {
+        guard let host, HostAddresses.all.contains(host) else { return "" }
+        return "; \(host) is an address of this host itself"
+    }
+}
