@@ -1,5 +1,5 @@
-import AgentAdapters
 import Foundation
+import Host
 import Testing
 
 /// An authority with one server certificate, made by the openssl command.

@@ -1,4 +1,4 @@
-import AgentAdapters
+import Host
 import TestSupport
 import Testing
 

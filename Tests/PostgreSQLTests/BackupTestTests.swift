@@ -6,7 +6,8 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
+@testable import Databases
 
 /// Backups of a real server are restored, asked, and gone again.
 @Suite(aFewAtOnce) struct BackupTestTests {

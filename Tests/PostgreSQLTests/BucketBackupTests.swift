@@ -7,6 +7,8 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
+@testable import Databases
 
 /// Backups in a store that speaks as S3 does, and verifies who asks.
 @Suite(aFewAtOnce) struct BucketBackupTests {

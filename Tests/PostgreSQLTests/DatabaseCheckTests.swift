@@ -4,6 +4,8 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
+@testable import Databases
 
 /// What the checks of databases make of real servers.
 @Suite(aFewAtOnce) struct DatabaseCheckTests {

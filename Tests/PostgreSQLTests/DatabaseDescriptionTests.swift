@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
 
 /// What agents tell controllers about the databases of their hosts.
 @Suite(aFewAtOnce) struct DatabaseDescriptionTests {

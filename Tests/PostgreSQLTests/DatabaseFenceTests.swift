@@ -6,6 +6,8 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
+@testable import Databases
 
 /// A fenced primary takes no writes, not even after a crash or a restart.
 @Suite(aFewAtOnce) struct DatabaseFenceTests {

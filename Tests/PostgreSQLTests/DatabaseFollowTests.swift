@@ -3,7 +3,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// A further standby after a failover.
 @Suite(aFewAtOnce) struct DatabaseFollowTests {

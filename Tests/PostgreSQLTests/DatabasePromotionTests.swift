@@ -6,7 +6,10 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
+@testable import AgentMemory
+@testable import Databases
+@testable import Host
 
 /// A promotion on behalf of an execution, and one by hand.
 @Suite(aFewAtOnce) struct DatabasePromotionTests {

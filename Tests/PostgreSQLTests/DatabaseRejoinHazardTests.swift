@@ -5,7 +5,7 @@ import PostgreSQL
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// What may happen to the data of an old primary while it is made a standby, and where they may lie.
 @Suite(aFewAtOnce) struct DatabaseRejoinHazardTests {

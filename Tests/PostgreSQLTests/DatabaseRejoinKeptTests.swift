@@ -5,7 +5,7 @@ import PostgreSQL
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// What only an old primary has is kept when it rejoins, so that people can read it.
 @Suite(aFewAtOnce) struct DatabaseRejoinKeptTests {

@@ -5,7 +5,8 @@ import PostgreSQL
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
+@testable import Host
 
 /// A primary that lost its place becomes a standby of the server that has taken it, with real servers.
 @Suite(aFewAtOnce) struct DatabaseRejoinTests {

@@ -4,6 +4,8 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
+@testable import AgentMemory
 
 /// What runs out of a real server.
 @Suite(aFewAtOnce) struct DatabaseSuppliesTests {

@@ -3,7 +3,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// A fenced primary takes writes again, unless another server has taken its place.
 @Suite(aFewAtOnce) struct DatabaseUnfenceTests {

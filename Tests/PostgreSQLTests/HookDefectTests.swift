@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
 
 /// What a step would meet is known before it is needed.
 @Suite(aFewAtOnce) struct HookDefectTests {

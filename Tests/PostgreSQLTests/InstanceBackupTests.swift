@@ -7,6 +7,9 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
+@testable import AgentMemory
+@testable import Databases
 
 /// Automated backups of Amazon RDS. A real server plays the instances, original and restored.
 @Suite(aFewAtOnce) struct InstanceBackupTests {

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// Where a server's log ends, however the server did: its spare has to get all of it.
 @Suite(aFewAtOnce) struct LogEndTests {

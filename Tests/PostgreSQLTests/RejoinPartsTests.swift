@@ -2,7 +2,7 @@ import Domain
 import PostgreSQL
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// What programs of PostgreSQL print, and what is told to them.
 struct RejoinPartsTests {

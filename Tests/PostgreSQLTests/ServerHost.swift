@@ -1,12 +1,14 @@
 import ConfigurationFile
 import Domain
 import Foundation
-import Host
 import Synchronization
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
+@testable import AgentMemory
+@testable import Databases
+@testable import Host
 
 /// The host of a server, with what its agent knows and remembers of it, and what is printed there.
 struct ServerHost {

@@ -3,7 +3,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
+@testable import Databases
 
 /// Standbys that do not apply what they have received, and are promoted all the same.
 @Suite(aFewAtOnce) struct StandbyPreparationTests {

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
 
 /// What the check `backup` makes of files.
 struct BackupCheckTests {

@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// What is made of backups, by their times and sizes.
 struct BackupSightTests {

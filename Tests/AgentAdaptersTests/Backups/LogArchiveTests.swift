@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-@testable import AgentAdapters
+@testable import Databases
 
 /// How far a restore can go in an archived log, by the names of its files.
 struct LogArchiveTests {

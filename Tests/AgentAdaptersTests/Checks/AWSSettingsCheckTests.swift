@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
 
 /// Checks of what a recovery will rest on, against moto and a real git repository.
 struct AWSSettingsCheckTests {

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentMemory
 
 /// What runs out on a host is told hours before, and not anew with each byte.
 @Suite struct SupplyTests {

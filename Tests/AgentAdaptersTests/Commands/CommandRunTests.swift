@@ -1,11 +1,10 @@
 import Domain
 import Glibc
-import Host
 import Synchronization
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Host
 
 struct CommandRunTests {
     private let clock = SystemTime()

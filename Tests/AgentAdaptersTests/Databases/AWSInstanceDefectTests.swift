@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
 
 /// What a step on Amazon RDS would meet is known before it is needed.
 struct AWSInstanceDefectTests {

@@ -4,7 +4,9 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
+@testable import AgentMemory
+@testable import Databases
 
 struct AWSInstanceEpochTests {
     /// Rule S3. RDS cannot undo a promotion.

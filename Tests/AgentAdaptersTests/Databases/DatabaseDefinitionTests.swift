@@ -4,7 +4,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
 
 /// A mistake in the agent's file is told when the agent starts, and not when a region is lost.
 @Suite struct DatabaseDefinitionTests {

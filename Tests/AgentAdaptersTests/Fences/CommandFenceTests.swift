@@ -1,11 +1,11 @@
 import ConfigurationFile
 import Domain
 import Foundation
-import Host
 import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import Host
 
 struct CommandFenceTests {
     private let clock = SystemTime()

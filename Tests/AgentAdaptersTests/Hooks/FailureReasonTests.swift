@@ -1,6 +1,6 @@
 import Testing
 
-@testable import AgentAdapters
+@testable import Host
 
 /// What a page says of a command that failed, by what common tools print.
 struct FailureReasonTests {

@@ -5,7 +5,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentMemory
 
 struct GuardianMemoryOnDiskTests {
     private let scratch: Scratch

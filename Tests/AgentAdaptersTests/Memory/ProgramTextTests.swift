@@ -1,6 +1,6 @@
 import Testing
 
-@testable import AgentAdapters
+@testable import Host
 
 struct ProgramTextTests {
     @Test func codeThatIsNotNeededAgainLeavesTheMemory() throws {

@@ -1,9 +1,9 @@
 import Domain
 import Foundation
-import Testing
 import TestSupport
+import Testing
 
-@testable import AgentAdapters
+@testable import AgentMemory
 
 /// What agents of every release have on disk is known to those of this one.
 struct ReleasedStateTests {

@@ -4,7 +4,8 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
+@testable import Host
 
 /// What an application reads is changed as a whole, and stays readable for it.
 struct ParameterFileTests {

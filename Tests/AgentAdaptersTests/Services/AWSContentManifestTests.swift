@@ -6,6 +6,8 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
+@testable import CloudServices
 
 /// The step and the check `s3.manifest`, and `s3.restore` by what was written down.
 struct AWSContentManifestTests {

@@ -1,11 +1,12 @@
 import Domain
 import Foundation
-import Host
 import Ports
 import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentMemory
+@testable import Host
 
 struct OrphanedFencesTests {
     private let scratch: Scratch

@@ -4,8 +4,6 @@ import Host
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
-
 struct ServiceNotifierTests {
     /// Hears what a notifier sends to the socket of this name.
     private func hear(_ name: String, watchdog: String? = nil, _ speak: (ServiceNotifier) -> Void) throws -> [String] {

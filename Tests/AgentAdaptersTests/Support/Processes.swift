@@ -1,6 +1,6 @@
 import Glibc
 
-@testable import AgentAdapters
+@testable import Host
 
 /// Whether the process whose id stands in the file lives.
 func isAlive(pidFile: String) -> Bool {

@@ -2,8 +2,6 @@ import Domain
 import Host
 import Ports
 
-@testable import AgentAdapters
-
 /// A fence that remembers when it was closed, and closes only when it may.
 actor RecordingFence: Fence {
     nonisolated let description: FenceDescription

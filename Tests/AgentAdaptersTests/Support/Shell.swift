@@ -1,12 +1,11 @@
 import Domain
 import Foundation
-import Host
 import Logging
 import Synchronization
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Host
 
 /// Runs a program that a test needs, and fails the test if it fails.
 @discardableResult

@@ -2,8 +2,6 @@ import Foundation
 import Synchronization
 import Testing
 
-@testable import AgentAdapters
-
 /// Two hosts of a test's own, `server` at 192.0.2.1 and `client` at 192.0.2.2, joined by a cable.
 struct TwoHosts: Sendable {
     let server: String

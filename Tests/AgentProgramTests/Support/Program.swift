@@ -1,6 +1,6 @@
-import AgentAdapters
 import Domain
 import Glibc
+import Host
 import Synchronization
 
 /// A program beside a test, with the lines that it prints.

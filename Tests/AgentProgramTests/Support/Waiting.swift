@@ -1,4 +1,3 @@
-import AgentAdapters
 import Domain
 import Foundation
 import Glibc

@@ -1,12 +1,12 @@
 import Domain
 import Foundation
 import Glibc
-import Host
 import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentMemory
+@testable import Host
 
 /// The real programs: a controller that grants, and an agent under a supervisor that obeys the unit that is shipped, around a
 /// writer that writes while its door is open.
