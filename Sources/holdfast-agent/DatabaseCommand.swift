@@ -1,6 +1,8 @@
-import AgentAdapters
+import AgentFile
+import AgentMemory
 import ArgumentParser
 import ConfigurationFile
+import Databases
 import Domain
 import FoundationEssentials
 import Glibc
@@ -36,7 +38,7 @@ struct PromoteCommand: AsyncParsableCommand {
             if let place, end == nil {
                 throw PortError(.rejected, "\(place) is not a log position, such as 16/B374D848")
             }
-            if let promotion = try InstancePromotion(
+            if let promotion = try RDSPromotion(
                 of: definition,
                 named: work.database,
                 after: end,
@@ -91,7 +93,7 @@ struct UnfenceCommand: AsyncParsableCommand {
 
     @OptionGroup var work: DatabaseWork
 
-    @Flag(help: "Do it without proof that no other server takes writes: only if you know that.")
+    @Flag(help: "Skip the check that no other server accepts writes. Use this only if you are certain.")
     var alone = false
 
     func run() async throws {
@@ -119,7 +121,7 @@ struct RejoinCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await work.run { definition, origin, directories, environment in
-            if let rejoin = try InstanceRejoin(
+            if let rejoin = try RDSRejoin(
                 of: definition,
                 named: work.database,
                 for: origin,

@@ -7,6 +7,9 @@ import TestSupport
 import Testing
 
 @testable import AgentAdapters
+@testable import AgentFile
+@testable import AgentMemory
+@testable import Databases
 
 /// Automated backups of Amazon RDS. A real server plays the instances, original and restored.
 @Suite(aFewAtOnce) struct InstanceBackupTests {
@@ -48,7 +51,7 @@ import Testing
             credentialsFile: ConfiguredPath(scratch.file("credentials"))
         )
         let isCopied = region == "us-west-2"
-        let backups = InstanceBackupDefinition(
+        let backups = RDSBackupDefinition(
             instance: isCopied ? "\(instance)-replica" : instance,
             copiesOf: isCopied ? instance : nil,
             dsnFile: ConfiguredPath(scratch.file("main.dsn"))
@@ -56,10 +59,10 @@ import Testing
         return BackupDefinition(rds: SideBySide(backups, service))
     }
 
-    private func test(_ queries: String..., in region: String = "us-east-1") throws -> InstanceBackupTest {
+    private func test(_ queries: String..., in region: String = "us-east-1") throws -> RDSBackupTest {
         let directories = AgentDirectories(state: scratch.path, runtime: scratch.path)
         return try #require(
-            InstanceBackupTest(
+            RDSBackupTest(
                 of: definition(in: region),
                 named: "main",
                 queries: queries,

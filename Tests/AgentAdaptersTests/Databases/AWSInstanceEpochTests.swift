@@ -4,7 +4,9 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import AgentFile
+@testable import AgentMemory
+@testable import Databases
 
 struct AWSInstanceEpochTests {
     /// Rule S3. RDS cannot undo a promotion.
@@ -30,8 +32,8 @@ struct AWSInstanceEpochTests {
         try seen.raise(to: HighestSeen(application: "app", epoch: 3))
         let order = ["HOLDFAST_EXECUTION": "app-7", "HOLDFAST_APPLICATION": "app", "HOLDFAST_EPOCH": "2"]
         let promotion = try #require(
-            try InstancePromotion(
-                of: DatabaseDefinition(rds: SideBySide(InstanceDefinition(instance: "replica"), service)),
+            try RDSPromotion(
+                of: DatabaseDefinition(rds: SideBySide(RDSDefinition(instance: "replica"), service)),
                 named: "main",
                 after: nil,
                 for: HookOrigin(order),

@@ -1,0 +1,154 @@
+import FoundationEssentials
+
+/// A parameter in the Parameter Store of AWS Systems Manager (API Reference, 2014-11-06).
+package struct StoredParameter: Hashable, Sendable {
+    /// Such as `/printapp/prod/db-host`.
+    package let name: String
+    package let region: String
+    private let origin: String
+
+    /// - Parameters:
+    ///   - name: the full name, with its path.
+    ///   - region: where it is.
+    ///   - endpoint: such as `http://localhost:4566`; `nil` for AWS itself.
+    package init(_ name: String, region: String, endpoint: String? = nil) {
+        self.name = name
+        self.region = region
+        origin = endpoint ?? "https://ssm.\(region).\(AWSRequest.domain(of: region))"
+    }
+
+    package struct Content: Hashable, Sendable, Decodable {
+        package var value: String
+        /// Whether it is kept encrypted.
+        package var isSecure: Bool
+
+        package init(from decoder: any Decoder) throws {
+            let container = try decoder.container(keyedBy: CodingKeys.self)
+            value = try container.decode(String.self, forKey: .value)
+            isSecure = try container.decode(String.self, forKey: .type) == "SecureString"
+        }
+
+        private enum CodingKeys: String, CodingKey {
+            case type = "Type"
+            case value = "Value"
+        }
+    }
+
+    /// Reads its value.
+    package var reading: AWSRequest { request("GetParameter", Question(name: name, isDecrypted: true)) }
+
+    /// Reads with which key a value is encrypted.
+    package var readingKey: AWSRequest {
+        request("DescribeParameters", Question(filters: [Question.Filter(values: [name])]))
+    }
+
+    /// Changes its value. An existing parameter keeps its type, but not its key.
+    package func setting(to value: String, encryptedWith key: String? = nil) -> AWSRequest {
+        request("PutParameter", Question(name: name, value: value, overwrite: true, key: key))
+    }
+
+    /// The answer to ``reading``.
+    ///
+    /// - Throws: where there is no value.
+    package static func content(in answer: [UInt8]) throws(AWSFailure) -> Content {
+        guard let parameter = (try? JSONDecoder().decode(Answer.self, from: Data(answer)))?.parameter else {
+            throw AWSFailure("the answer is not a parameter")
+        }
+        return parameter
+    }
+
+    /// The answer to ``readingKey``.
+    ///
+    /// - Throws: where there is none.
+    package static func key(in answer: [UInt8]) throws(AWSFailure) -> String {
+        guard let key = (try? JSONDecoder().decode(Keys.self, from: Data(answer)))?.parameters.first?.key else {
+            throw AWSFailure("its key is not known, and another would lock its readers out")
+        }
+        return key
+    }
+
+    private func request(_ action: String, _ question: Question) -> AWSRequest {
+        AWSRequest(
+            .post,
+            origin: origin,
+            path: "/",
+            headers: [
+                AWSRequest.Pair("content-type", "application/x-amz-json-1.1"),
+                AWSRequest.Pair("x-amz-target", "AmazonSSM.\(action)"),
+            ],
+            // Texts can always be written.
+            body: (try? JSONEncoder().encode(question)).map { Array($0) } ?? []
+        )
+    }
+
+    private struct Question: Encodable {
+        struct Filter: Encodable {
+            var key = "Name"
+            var option = "Equals"
+            var values: [String]
+
+            private enum CodingKeys: String, CodingKey {
+                case key = "Key"
+                case option = "Option"
+                case values = "Values"
+            }
+        }
+
+        var name: String?
+        var isDecrypted: Bool?
+        var value: String?
+        var overwrite: Bool?
+        var key: String?
+        var filters: [Filter]?
+
+        private enum CodingKeys: String, CodingKey {
+            case name = "Name"
+            case isDecrypted = "WithDecryption"
+            case value = "Value"
+            case overwrite = "Overwrite"
+            case key = "KeyId"
+            case filters = "ParameterFilters"
+        }
+    }
+
+    private struct Answer: Decodable {
+        var parameter: Content
+
+        private enum CodingKeys: String, CodingKey { case parameter = "Parameter" }
+    }
+
+    private struct Keys: Decodable {
+        struct Parameter: Decodable {
+            var key: String?
+
+            private enum CodingKeys: String, CodingKey { case key = "KeyId" }
+        }
+
+        var parameters: [Parameter]
+
+        private enum CodingKeys: String, CodingKey { case parameters = "Parameters" }
+    }
+}
+
+extension AWSFailure {
+    /// Reads a refusal of the Parameter Store.
+    ///
+    /// - Parameters:
+    ///   - status: of the answer.
+    ///   - answer: its body.
+    ///   - parameter: which was asked for.
+    package init(status: Int, _ answer: [UInt8], about parameter: StoredParameter) {
+        let refusal = JSONRefusal(answer, status: status)
+        guard refusal.code != "ParameterNotFound" else {
+            let remedy = "create it once, where the application reads it"
+            self.init("there is no parameter \(parameter.name) in \(parameter.region): \(remedy)")
+            return
+        }
+        self.init(
+            code: refusal.code,
+            refusal.message,
+            status: status,
+            needing: "ssm:GetParameter, ssm:PutParameter and, for a SecureString, ssm:DescribeParameters"
+        )
+    }
+}

@@ -1,0 +1,301 @@
+import Databases
+import Domain
+import PostgreSQL
+
+// The checks `postgres` and `postgres.replication`.
+extension LocalCheckRunner {
+    /// Whether a server answers and takes writes, and how close it is to its limits.
+    func lookAtServer(_ check: AssignedCheck) async -> Observation {
+        if let rds = databases.instanceWithoutLogin(check) {
+            return await lookAtInstance(
+                RDSClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout),
+                check
+            )
+        }
+        let writes = check.with["writes"] != .flag(false)
+        let limit = check.timeout
+        return await look(check) { place throws(PostgresFailure) in
+            try ServerState(trying: place, writes: writes, within: limit)
+        } judge: { state, took in
+            self.judge(state, by: check, took)
+        }
+    }
+
+    /// How far a standby is behind, and whether a primary's standbys follow it.
+    func lookAtReplication(_ check: AssignedCheck) async -> Observation {
+        if let rds = databases.instanceWithoutLogin(check) { return await lookAtReplica(rds, check) }
+        let limit = check.timeout
+        return await look(check) { place throws(PostgresFailure) in
+            try ReplicationState(of: place, within: limit)
+        } judge: { state, took in
+            switch state {
+            case .primary(let primary): primary.observation(took)
+            case .standby(let standby): self.judge(standby, by: check, took)
+            case .fenced(let fenced): fenced.observation(took)
+            }
+        }
+    }
+
+    private func look<State: Sendable>(
+        _ check: AssignedCheck,
+        _ work: @escaping @Sendable (String) throws(PostgresFailure) -> State,
+        judge: (State, Duration) -> Observation
+    ) async -> Observation {
+        guard let name = check.with["database"]?.scalarText else { return .notRun("the check names no database") }
+        let start = ContinuousClock.now
+        let seen = await databases.look(at: DatabaseName(name), work)
+        let took = ContinuousClock.now - start
+        switch seen {
+        case .success(let state): return judge(state, took)
+        case .failure(.unknown(let reason)): return .notRun(reason)
+        case .failure(.failed(let failure)):
+            // The server is alive. Those who are connected are served, and others would find no room either.
+            if failure.hasNoConnectionLeft {
+                return Observation(outcome: .passed, summary: "", took: took)
+                    .warning("no connection is left for others: \(failure.message)")
+            }
+            return Observation(outcome: failure.isOurs ? .notRun : .failed, summary: failure.message, took: took)
+        }
+    }
+
+    private func judge(_ state: ServerState, by check: AssignedCheck, _ took: Duration) -> Observation {
+        let complaints = state.complaints(by: check)
+        let (outcome, summary): (Observation.Outcome, String) =
+            if !complaints.isEmpty {
+                (.failed, complaints.joined(separator: "; "))
+            } else if let unknown = state.unknown(to: check) {
+                (.notRun, unknown)
+            } else {
+                (.passed, state.warning(by: check) ?? state.summary)
+            }
+        return Observation(outcome: outcome, summary: summary, took: took, figures: state.figures)
+    }
+
+    private func judge(_ standby: ReplicationState.Standby, by check: AssignedCheck, _ took: Duration) -> Observation {
+        let name = DatabaseName(check.with["database"]?.scalarText ?? "")
+        let (lag, timeline) = databases.lag(of: standby, of: name, lookTook: took)
+        let position = standby.figures(timeline)
+        if let hindrance = standby.hindrance, lag == nil || !databases.mayPrepare(name) {
+            let (outcome, mark): (Observation.Outcome, String) =
+                databases.mayPrepare(name) ? (.passed, "warning: ") : (.failed, "it cannot be promoted: ")
+            // The lag that was seen counts all the same.
+            let figures = position.merging(lag?.figures ?? [:]) { position, _ in position }
+            return Observation(outcome: outcome, summary: mark + hindrance, took: took, figures: figures)
+        }
+        guard let lag else {
+            let summary = "the standby cannot tell how far it is behind"
+            return Observation(outcome: .notRun, summary: summary, took: took, figures: position)
+        }
+        let isTooOld = check.duration("fail_above").map { lag.behind > $0 } ?? false
+        let isOld = check.duration("warn_above").map { lag.behind > $0 } ?? false
+        let complaints =
+            [standby.hindrance, standby.complaintOfSource].compactMap { $0 }
+            + standby.slots.compactMap(\.complaintOfStandby)
+            + (standby.mayBePromoted ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
+        let warning = isOld || standby.receiver == nil || !complaints.isEmpty ? "warning: " : ""
+        return Observation(
+            outcome: isTooOld ? .failed : .passed,
+            summary: (isTooOld ? "" : warning) + ([standby.summary(lag)] + complaints).joined(separator: "; "),
+            took: took,
+            figures: position.merging(lag.figures) { position, _ in position }
+        )
+    }
+
+    /// What a database is like now: it gets a write. Controllers wait for a changed answer when they move its application, and each change
+    /// costs a message: the same state has the same words.
+    package func describe(_ name: DatabaseName, of application: ApplicationID?) async -> DatabaseDescription {
+        var description = DatabaseDescription(name: name, application: application)
+        let seen = await databases.look(at: name) { place throws(PostgresFailure) in
+            try ServerState(trying: place, writes: true, within: Self.longestWrite)
+        }
+        switch seen {
+        case .success(let state):
+            description.reason = state.refusalOfWrites
+            description.takesWrites = description.reason == nil
+        case .failure(.failed(let failure)) where !failure.isOurs:
+            (description.takesWrites, description.reason) = (false, failure.message)
+        case .failure: break
+        }
+        return description
+    }
+
+    /// Customers do not wait longer either.
+    private static let longestWrite = Duration.seconds(5)
+}
+
+extension AssignedCheck {
+    fileprivate func duration(_ name: String) -> Duration? { with[name]?.scalarText.flatMap { Duration(text: $0) } }
+}
+
+extension ServerState {
+    fileprivate var summary: String {
+        let role = isStandby ? "standby" : writing == nil ? "primary" : "primary, takes writes"
+        return connections.map { "\(role), \($0) of \(mostConnections) connections" } ?? role
+    }
+
+    fileprivate func complaints(by check: AssignedCheck) -> [String] {
+        var complaints: [String] = []
+        if let fence {
+            complaints.append("the server is fenced (\(fence)) and takes no writes: \(ReplicationState.Fenced.remedy)")
+        }
+        if isReadOnly { complaints.append("the server takes no writes: it is read-only") }
+        if hasRoom == false { complaints.append("the server takes no writes: its disk is full") }
+        if let waitingCommits, let longestWait, longestWait > check.duration("latency_above") ?? check.timeout {
+            complaints.append(
+                "\(waitingCommits) commits wait for a synchronous standby, the oldest for \(longestWait.text)"
+            )
+        }
+        if let limit = check.duration("latency_above"), (writing ?? connecting) > limit {
+            complaints.append(writing.map { "a write took \($0.text)" } ?? "a connection took \(connecting.text)")
+        }
+        return complaints
+    }
+
+    /// Warnings for people. They must not replace a server that works, nor keep a standby from taking over.
+    fileprivate func warning(by check: AssignedCheck) -> String? {
+        var warnings: [String] = []
+        if isDatabaseReadOnly {
+            warnings.append(
+                "new sessions of this database are read-only: ALTER DATABASE … RESET default_transaction_read_only"
+            )
+        }
+        if let limit = check.with["connections_above"]?.scalarText.flatMap({ Int($0) }), let connections,
+            connections * 100 > limit * mostConnections
+        {
+            warnings.append("\(connections) of \(mostConnections) connections are in use")
+        }
+        if let limit = check.duration("transaction_above"), let oldest = oldestTransaction, oldest > limit {
+            warnings.append("a transaction has been open for \(oldest.text)")
+        }
+        return warnings.isEmpty ? nil : "warning: " + warnings.joined(separator: "; ")
+    }
+
+    /// Why a limit of the check cannot be judged.
+    fileprivate func unknown(to check: AssignedCheck) -> String? {
+        let needsRights = check.with["connections_above"] != nil || check.with["transaction_above"] != nil
+        guard needsRights, connections == nil else { return nil }
+        return "the agent's role cannot see other connections: GRANT pg_monitor to it"
+    }
+
+    fileprivate var figures: [String: Double] {
+        var figures = ["connect_ms": connecting.inMilliseconds, "writable": writing == nil ? 0 : 1]
+        figures["write_ms"] = writing?.inMilliseconds
+        figures["connections"] = connections.map { Double($0) }
+        figures["connections_limit"] = Double(mostConnections)
+        figures["waiting_commits"] = waitingCommits.map { Double($0) }
+        figures["oldest_transaction_seconds"] = oldestTransaction.map { $0.inMilliseconds / 1000 }
+        return figures
+    }
+
+    /// Why customers' writes fail; `nil` where they succeed.
+    fileprivate var refusalOfWrites: String? {
+        if let fence { return "it is fenced (\(fence))" }
+        if isStandby { return "it is a standby" + (source.map { " of \($0)" } ?? "") }
+        if isReadOnly { return "it is read-only" }
+        if hasRoom == false { return "its disk is full" }
+        guard let longestWait, longestWait > Self.longestCommit else { return nil }
+        return "its commits wait for a synchronous standby: start that, or correct synchronous_standby_names"
+    }
+
+    private static var longestCommit: Duration { .seconds(5) }
+}
+
+extension ReplicationState.Slot {
+    /// A warning for people; `nil` where the slot is in use.
+    fileprivate var complaint: String? {
+        let slot = (isLogical ? "logical slot " : "slot ") + name
+        if isLost {
+            return
+                "\(slot) has lost its log: its \(isLogical ? "reader has missed changes" : "standby needs a new copy")"
+        }
+        return isActive ? nil : "\(slot) is idle and keeps \(retainedBytes) bytes"
+    }
+
+    /// Slots stay on a replaced server, and keep its log although nothing reads it.
+    fileprivate var complaintOfStandby: String? {
+        guard !isCopied else { return nil }
+        return complaint.map { "\($0): run SELECT pg_drop_replication_slot('\(name)') there unless it is still needed" }
+    }
+}
+
+extension ReplicationState.Primary {
+    fileprivate func observation(_ took: Duration) -> Observation {
+        let complaints = slots.compactMap(\.complaint)
+        let place = timeline.map { " on timeline \($0)" } ?? ""
+        let summary = "primary\(place) at \(end), \(standbys) standbys stream"
+        let left = slots.filter { $0.isLogical && !$0.isCopied }.map(\.name).joined(separator: ", ")
+        let note = left.isEmpty ? [] : ["no standby has logical slot \(left): after a move its reader needs a new one"]
+        return Observation(
+            outcome: .passed,
+            summary: (complaints.isEmpty ? "" : "warning: ") + ([summary] + complaints + note).joined(separator: "; "),
+            took: took,
+            figures: figures(idleSlots: complaints.count)
+        )
+    }
+
+    private func figures(idleSlots: Int) -> [String: Double] {
+        var figures = ["standbys": Double(standbys), "idle_slots": Double(idleSlots)]
+        figures["retained_bytes"] = Double(slots.map(\.retainedBytes).max() ?? 0)
+        figures[ReplicationFigure.end.rawValue] = Double(end.bytes)
+        figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        figures[ReplicationFigure.fork.rawValue] = fork.map { Double($0.bytes) }
+        return figures
+    }
+}
+
+extension ReplicationState.Fenced {
+    /// Whether another server takes writes, or is to take them, only the controllers know.
+    fileprivate static let remedy = """
+        rejoin it to the server that takes writes; if there is none, finish the move that holdfast status names, or unfence it \
+        where no move is open
+        """
+
+    /// Like a primary, it follows no other server. This must be visible before a promotion.
+    fileprivate func observation(_ took: Duration) -> Observation {
+        var figures = [ReplicationFigure.fenced.rawValue: 1.0]
+        figures[ReplicationFigure.end.rawValue] = end.map { Double($0.bytes) }
+        figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        let place = end.map { " at \($0)" } ?? ""
+        return Observation(
+            outcome: .passed,
+            summary: "warning: fenced (\(reason))\(place), follows no server: \(Self.remedy)",
+            took: took,
+            figures: figures
+        )
+    }
+}
+
+extension ReplicationState.Standby {
+    /// Its position in the log of its source, so that others can tell what it lacks.
+    fileprivate func figures(_ timeline: Int?) -> [String: Double] {
+        var figures: [String: Double] = [:]
+        figures[ReplicationFigure.received.rawValue] = received.map { Double($0.bytes) }
+        figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        return figures
+    }
+
+    fileprivate func summary(_ lag: ReplicationLag) -> String {
+        let gap = lag.gapBytes.map { $0 == 0 ? "" : ", at least \($0) bytes" } ?? ""
+        let behind = "at most \(lag.behind.text) behind\(gap)"
+        guard let receiver else { return "standby, receives nothing, \(behind)" }
+        let timeline = receiver.timeline.map { " on timeline \($0)" } ?? ""
+        return "standby, \(receiver.status) from \(receiver.source)\(timeline), \(behind)"
+    }
+
+    /// What may be wrong at a source that sends nothing. Only the source knows whether it has the slot.
+    fileprivate var complaintOfSource: String? {
+        guard !isReceiving, let neededSlot else { return nil }
+        return """
+            if its source is up, it may lack replication slot \(neededSlot): run \
+            SELECT pg_create_physical_replication_slot('\(neededSlot)') there
+            """
+    }
+}
+
+extension ReplicationLag {
+    fileprivate var figures: [String: Double] {
+        var figures = [ReplicationFigure.lag.rawValue: behind.inMilliseconds / 1000]
+        figures[ReplicationFigure.gap.rawValue] = gapBytes.map { Double($0) }
+        return figures
+    }
+}

@@ -1,0 +1,269 @@
+import AWS
+import Domain
+import Host
+import Ports
+
+/// Brings back the objects of a bucket that were deleted or overwritten since a moment. It removes no content, and each run finds what
+/// the one before has left.
+struct ContentRestore: ServiceWork {
+    private let client: ContentClient
+    private let order: ServiceOrder
+    private let manifest: ContentManifest
+    /// When the objects were right; `nil` where the manifest says which were.
+    private let moment: Timestamp?
+
+    /// - Throws: ``PortError/Code/rejected`` for a moment that cannot be read.
+    init(of client: ContentClient, _ manifest: ContentManifest, by order: ServiceOrder) throws(PortError) {
+        self.client = client
+        self.manifest = manifest
+        self.order = order
+        moment = order.settings["since"] == "manifest" ? nil : try order.moment
+    }
+
+    func run() async throws(PortError) {
+        let what = "objects that were deleted or overwritten since \(moment.map { "\($0)" } ?? "the manifest")"
+        do throws(AWSFailure) {
+            try await client.requireVersions()
+            guard order.settings["dry_run"] == nil else {
+                var found = 0
+                try await forEachLoss { loss in
+                    found += 1
+                    order.print(loss.key)
+                    return true
+                }
+                return order.print("\(found) \(what)")
+            }
+            let tally = try await restore()
+            order.print("::output restored=\(tally.restored)")
+            order.print("::output summary=restored \(tally.restored) \(what)")
+            guard let first = tally.first else { return }
+            let reason = "such as \(first.key): \(first.reason.message)"
+            throw AWSFailure("\(tally.failed) objects are not restored, \(reason)")
+        } catch {
+            throw PortError(error, about: client.bucket.name)
+        }
+    }
+
+    func isDone() async throws(PortError) -> Bool? {
+        var isDone = true
+        do throws(AWSFailure) {
+            try await client.requireVersions()
+            try await forEachLoss { _ in
+                isDone = false
+                return false
+            }
+            return isDone
+        } catch {
+            throw PortError(error, about: client.bucket.name)
+        }
+    }
+
+    func rehearse() async throws(PortError) {
+        do throws(AWSFailure) { try await client.requireVersions() } catch {
+            throw PortError(error, about: client.bucket.name)
+        }
+    }
+
+    // MARK: Finding
+
+    private typealias Loss = (key: String, remedy: ObjectHistory.Remedy)
+
+    /// - Parameter take: receives what was lost, and returns whether it wants more.
+    /// - Throws: why the list is incomplete.
+    private func forEachLoss(_ take: (Loss) async -> Bool) async throws(AWSFailure) {
+        let prefix = order.settings["prefix"] ?? ""
+        var expected =
+            if let moment {
+                ExpectedObjects(at: moment)
+            } else {
+                try await ExpectedObjects(of: manifest, below: prefix)
+            }
+        var history: ObjectHistory?
+        var isWanted = true
+        func end(before next: String?) async throws(AWSFailure) {
+            if let history, let remedy = history.remedy, !isNewerManifest(history.key, remedy) {
+                isWanted = await take((history.key, remedy))
+            }
+            while isWanted, let lost = try await expected.nextLost(before: next) {
+                isWanted = await take((lost, .nothing))
+            }
+        }
+        try await client.forEachPage(of: prefix) { page throws(AWSFailure) in
+            for version in page.versions {
+                // Two forms of one letter are two keys.
+                if history.map({ !$0.key.utf8.elementsEqual(version.key.utf8) }) ?? true {
+                    try await end(before: version.key)
+                    guard isWanted else { return false }
+                    let right = try await expected.right(of: version.key)
+                    history = ObjectHistory(of: version.key, right, restoredAfter: order.startedAt)
+                }
+                history?.take(version)
+            }
+            return true
+        }
+        if isWanted { try await end(before: nil) }
+    }
+
+    /// The last manifest that was written is the right one, unless it was deleted.
+    private func isNewerManifest(_ key: String, _ remedy: ObjectHistory.Remedy) -> Bool {
+        guard case .copy = remedy else { return false }
+        return manifest.isSelf(key, in: client)
+    }
+
+    // MARK: Restoring
+
+    private typealias Failure = (key: String, reason: AWSFailure)
+
+    private struct Tally {
+        var restored = 0
+        var failed = 0
+        /// What is said of all failures.
+        var first: Failure?
+        private var unanswered = 0
+
+        mutating func count(_ failure: Failure?) {
+            guard let failure else {
+                restored += 1
+                return unanswered = 0
+            }
+            failed += 1
+            unanswered += failure.reason.isPassing ? 1 : 0
+            if first?.reason.isOurs != true, first == nil || failure.reason.isOurs { first = failure }
+        }
+
+        /// What lacks a right, lacks it for all objects, and a bucket that answers no one will not answer the next.
+        var isHopeless: Bool { first?.reason.isOurs == true || unanswered >= ContentClient.mostAtOnce }
+    }
+
+    /// Restores objects side by side while the list goes on.
+    private func restore() async throws(AWSFailure) -> Tally {
+        try await withTaskGroup(of: Failure?.self) { group in
+            var (tally, running, pace) = (Tally(), 0, Pace())
+            do throws(AWSFailure) {
+                try await forEachLoss { loss in
+                    if running < ContentClient.mostAtOnce {
+                        running += 1
+                    } else if let end = await group.next() {
+                        tally.count(end)
+                    }
+                    if tally.restored > 0, pace.isDue { order.print("restored \(tally.restored) objects so far") }
+                    guard !tally.isHopeless else { return false }
+                    group.addTask { await restore(loss) }
+                    return true
+                }
+                for await end in group { tally.count(end) }
+                return Result<Tally, AWSFailure>.success(tally)
+            } catch {
+                return .failure(error)
+            }
+        }.get()
+    }
+
+    /// Returns why the object is not restored; `nil` if it is.
+    private func restore(_ loss: Loss) async -> Failure? {
+        do throws(AWSFailure) {
+            switch loss.remedy {
+            case .undelete(let deletions):
+                for deletion in deletions { _ = try await client.ask(client.bucket.deleting(deletion)) }
+            case .copy(let version): try await ObjectCopy(version: version, client: client).run()
+            case .nothing: throw AWSFailure("the bucket has no such version any more")
+            }
+            return nil
+        } catch {
+            return (loss.key, error)
+        }
+    }
+}
+
+extension ServiceOrder {
+    /// When everything was still right.
+    fileprivate var moment: Timestamp {
+        get throws(PortError) {
+            let text = settings["since"] ?? "1h"
+            if let moment = Timestamp(written: text) { return moment }
+            if let ago = Duration(text: text) { return startedAt + (.zero - ago) }
+            let remedy = "write a duration such as 2h, or a time such as 2026-12-20T02:00:00Z"
+            throw PortError(.rejected, "since: \(text) is neither; \(remedy)")
+        }
+    }
+}
+
+/// Makes an earlier version of an object the newest one again, with its headers, tags and storage class.
+struct ObjectCopy {
+    let version: S3VersionPage.Version
+    let client: ContentClient
+
+    /// What was uploaded in parts is copied in the same parts. So S3 gives it the same tag, by which others see that it is the same, and
+    /// it may have more than 5 GB.
+    func run() async throws(AWSFailure) {
+        let bucket = client.bucket
+        guard version.hasParts else {
+            _ = try await client.askWithPatience(bucket.copying(version))
+            return
+        }
+        let tags = try await client.ask(bucket.readingTags(of: version)).body
+        let description = try await client.ask(bucket.describing(version))
+        guard let headers = S3Upload.headers(of: version, description, tags: tags),
+            let first = description.header("content-length").flatMap({ Int64($0) })
+        else { throw AWSFailure("S3 does not describe version \(version.id)") }
+        let beginning = try await client.ask(S3Upload.beginning(version.key, in: bucket, headers)).body
+        guard let upload = S3Upload(of: version.key, in: bucket, beginning) else {
+            throw AWSFailure("the answer names no upload")
+        }
+        do throws(AWSFailure) {
+            let tags = try await copy(to: upload, by: max(first, version.bytes / Self.mostParts + 1))
+            _ = try await client.askWithPatience(upload.completing(tags))
+        } catch {
+            // What is left of it would cost money.
+            _ = try? await client.ask(upload.aborting)
+            throw error
+        }
+    }
+
+    /// - Parameters:
+    ///   - upload: takes the parts.
+    ///   - size: of each part but the last, in bytes.
+    /// - Returns: the tags of the parts.
+    /// - Throws: why a part is missing.
+    private func copy(to upload: S3Upload, by size: Int64) async throws(AWSFailure) -> [String] {
+        guard version.bytes > size else { return [try await copy(nil, as: 1, of: upload)] }
+        let starts = Array(stride(from: 0, to: version.bytes, by: Int(size)))
+        return try await withTaskGroup(of: Result<(Int, String), AWSFailure>.self) { group in
+            var tags = [String](repeating: "", count: starts.count)
+            func take(_ result: Result<(Int, String), AWSFailure>?) throws(AWSFailure) {
+                if let (index, tag) = try result?.get() { tags[index] = tag }
+            }
+            do throws(AWSFailure) {
+                for (index, start) in starts.enumerated() {
+                    if index >= ContentClient.mostAtOnce { try take(await group.next()) }
+                    group.addTask {
+                        do throws(AWSFailure) {
+                            let range = start..<min(start + size, version.bytes)
+                            return .success((index, try await copy(range, as: index + 1, of: upload)))
+                        } catch {
+                            return .failure(error)
+                        }
+                    }
+                }
+                while let result = await group.next() { try take(result) }
+                return Result<[String], AWSFailure>.success(tags)
+            } catch {
+                group.cancelAll()
+                return .failure(error)
+            }
+        }.get()
+    }
+
+    private func copy(
+        _ range: Range<Int64>?,
+        as part: Int,
+        of upload: S3Upload
+    ) async throws(AWSFailure) -> String {
+        let answer = try await client.askWithPatience(upload.copying(version, range, as: part))
+        guard let tag = S3Upload.tag(ofCopy: answer) else { throw AWSFailure("the answer has no tag of part \(part)") }
+        return tag
+    }
+
+    /// S3 takes no more for one object.
+    private static let mostParts: Int64 = 10_000
+}

@@ -1,0 +1,191 @@
+import Cryptography
+import Domain
+import FoundationEssentials
+import Host
+import Ports
+import PostgreSQL
+import Synchronization
+
+// The server's write-ahead log, readable whether the server runs or not.
+extension ServerFiles {
+    /// The end of the log; `nil` where that is unknown.
+    func logEnd(_ control: ControlData) async -> LogPosition? {
+        let end = Mutex<LogPosition?>(nil)
+        let found = try? await dump(control.timeline, from: control.start, control, ["--stats"]) { line in
+            // `WAL statistics between 0/1500718 and 0/15B3280:`
+            guard line.hasPrefix("WAL statistics") else { return }
+            end.withLock { $0 = line.split(separator: " ").last.flatMap { LogPosition(String($0.dropLast())) } }
+        }
+        return end.withLock { $0 } ?? (found == .nothing ? control.start : nil)
+    }
+
+    /// The newest timeline of which a standby has received log, and where it begins.
+    func receivedLog(_ control: ControlData) throws(PortError) -> Backup.Log? {
+        let segments = try logNames().compactMap { LogArchive.Segment($0, segmentBytes: control.segmentBytes) }
+        guard let timeline = segments.map(\.timeline).max(), let start = history(of: timeline)?.last else { return nil }
+        return Backup.Log(timeline: timeline, start: start)
+    }
+
+    func logNames() throws(PortError) -> [String] {
+        do { return try FileManager.default.contentsOfDirectory(atPath: "\(data)/pg_wal") } catch {
+            throw PortError(.rejected, "\(data)/pg_wal cannot be read: \(error.systemReason)")
+        }
+    }
+
+    private func history(of timeline: Int) -> TimelineHistory? {
+        TextFile.read("\(data)/pg_wal/\(LogArchive.history(of: timeline))").map { TimelineHistory($0) }
+    }
+
+    /// Whether a complete record follows that position of the timeline: a source that dies may leave half a record to
+    /// its standbys.
+    func hasRecord(after place: LogPosition, on timeline: Int, _ control: ControlData) async throws(PortError) -> Bool {
+        try await dump(timeline, from: place, control, ["--limit=1"]) != .nothing
+    }
+
+    /// What the log contains from a position on.
+    private enum Found {
+        case records
+        case nothing
+        /// The log from then is no longer kept.
+        case gone
+    }
+
+    private func dump(
+        _ timeline: Int,
+        from start: LogPosition,
+        _ control: ControlData,
+        _ arguments: [String],
+        tell: @escaping @Sendable (String) -> Void = { _ in }
+    ) async throws(PortError) -> Found {
+        let log = LogArchive(try logNames(), segmentBytes: control.segmentBytes) { _ in nil }
+        let run = log.run(from: Backup.Log(timeline: timeline, start: start))
+        guard let last = run.last else { return run.missing == nil ? .nothing : .gone }
+        // Without these segments the program guesses the segment size from any file, and one that is not written yet
+        // has none.
+        let segments = [start.segment(of: control.segmentBytes, on: timeline), log.name(of: last)]
+        let program = [program("pg_waldump"), "--path=\(data)/pg_wal", "--start=\(start)"]
+        let (end, lastWords) = await programs.end(of: program + arguments + segments, tell: tell)
+        if end == .exited(0) { return .records }
+        // So it fails at the end of the log. If it could not read the log, that does not mean that nothing is there.
+        if end == .exited(1), lastWords.contains("could not find a valid record") { return .nothing }
+        if end == .exited(1), lastWords.contains("error in WAL record") { return .records }
+        throw PortError(.rejected, "pg_waldump: \(end.summary(with: lastWords))")
+    }
+
+    /// Whether it reached its timeline in the same way as the other server. Only a history that certainly differs
+    /// counts as different.
+    func hasPast(of leader: ReplicationSource, on timeline: Int, _ control: ControlData) throws(PortError) -> Bool {
+        guard let own = history(of: timeline), let fork = own.last else { return true }
+        do throws(PostgresFailure) {
+            guard try leader.history(within: ServerOrder.patience).begins(as: own) else { return false }
+            // Two servers that were promoted at the same position differ in their first record, which contains the
+            // time.
+            let segment = fork.segment(of: control.segmentBytes, on: timeline)
+            let offset = fork.bytes % control.segmentBytes
+            // The record's header contains its checksum. Pages have headers too, and one may come in between
+            // (PostgreSQL 15, `xlogrecord.h`, `xlog_internal.h`).
+            let head = 24 + (offset == 0 ? 40 : (offset + 23) % 8192 < 24 ? 24 : 0)
+            guard let first = read(head, of: segment, at: offset),
+                let others = try leader.log(in: segment, at: offset, bytes: head, within: ServerOrder.patience)
+            else { return true }
+            return Hex.encode(first) == others
+        } catch {
+            throw PortError(.rejected, "the source: \(error.message)")
+        }
+    }
+
+    private func read(_ count: Int, of segment: String, at offset: UInt64) -> [UInt8]? {
+        guard let file = OpenFile(at: "\(data)/pg_wal/\(segment)"),
+            let bytes = file.bytes(at: Int(offset), atMost: count), bytes.contains(where: { $0 != 0 })
+        else { return nil }
+        return bytes
+    }
+
+    /// What only this server committed after the fork; `nil` where its log from then is gone.
+    func loneCommits(after fork: LogPosition, _ control: ControlData) async throws(PortError) -> LoneCommits? {
+        let commits = Mutex(LoneCommits())
+        let kinds = LoneCommits.managers.map { "--rmgr=\($0)" }
+        let found = try await dump(control.timeline, from: fork, control, kinds) { line in
+            commits.withLock { $0.take(line) }
+        }
+        return found == .gone ? nil : commits.withLock { $0 }
+    }
+
+    /// Whether a copy of the data would make tablespaces again when it starts. PostgreSQL first removes what is at their
+    /// paths, and that would be the new data (PostgreSQL 15, `tablespace.c`).
+    func makesTablespaces(_ control: ControlData) async throws(PortError) -> Bool {
+        let isMade = Mutex(false)
+        _ = try await dump(control.timeline, from: control.redo, control, ["--rmgr=Tablespace"]) { line in
+            if LogRecord(line)?.deed.hasPrefix("CREATE") == true { isMade.withLock { $0 = true } }
+        }
+        return isMade.withLock { $0 }
+    }
+
+    /// Which rows these transactions have changed.
+    func changes(
+        of commits: LoneCommits,
+        after fork: LogPosition,
+        _ control: ControlData
+    ) async throws(PortError) -> LoneChanges {
+        let changes = Mutex(LoneChanges(of: commits))
+        let kinds = LoneChanges.managers.map { "--rmgr=\($0)" }
+        _ = try await dump(control.timeline, from: fork, control, kinds) { line in changes.withLock { $0.take(line) } }
+        return changes.withLock { $0 }
+    }
+}
+
+/// What the files of a server say about it, whether it runs or not (PostgreSQL 15, `pg_controldata`).
+struct ControlData: Hashable {
+    /// The identifier that all copies of one cluster share.
+    var system: String
+    var timeline: Int
+    /// From here on its log of that timeline is certainly there; everything before is already saved in the data.
+    var start: LogPosition
+    /// From here on it applies its log when it starts.
+    var redo: LogPosition
+    /// Whether it follows another server, or did when it stopped.
+    var isStandby: Bool
+    /// Whether it was shut down cleanly, with everything saved.
+    var isClean: Bool
+    var segmentBytes: UInt64
+    /// Whether it has noted all along what `pg_rewind` needs.
+    var canBeRewound: Bool
+    /// The settings of its source that its own must not be lower than while it is a standby (PostgreSQL 15, 27.4.3).
+    var leastSettings: [String: Int]
+
+    /// Parses the output of the program; `nil` if something is missing.
+    init?(_ lines: [String]) {
+        var values: [Substring: String] = [:]
+        for line in lines {
+            let parts = line.split(separator: ":", maxSplits: 1)
+            if parts.count == 2 { values[parts[0]] = parts[1].trimmed }
+        }
+        guard let system = values["Database system identifier"], let state = values["Database cluster state"],
+            let timeline = values["Latest checkpoint's TimeLineID"].flatMap({ Int($0) }),
+            let checkpoint = values["Latest checkpoint location"].flatMap({ LogPosition($0) }),
+            let segmentBytes = values["Bytes per WAL segment"].flatMap({ UInt64($0) }), segmentBytes > 0
+        else { return nil }
+        self.system = system
+        // Just after a promotion, the last checkpoint is still on the previous timeline.
+        let recovered = values["Min recovery ending loc's timeline"].flatMap { Int($0) } ?? 0
+        let recoveredTo = values["Minimum recovery ending location"].flatMap { LogPosition($0) }
+        self.timeline = max(timeline, recovered)
+        start = recovered > timeline ? recoveredTo ?? checkpoint : checkpoint
+        redo = values["Latest checkpoint's REDO location"].flatMap { LogPosition($0) } ?? checkpoint
+        self.segmentBytes = segmentBytes
+        canBeRewound = values["wal_log_hints setting"] == "on" || (values["Data page checksum version"] ?? "0") != "0"
+        leastSettings = Self.settings.compactMapValues { values[$0 + " setting"].flatMap { Int($0) } }
+        isStandby = state == "in archive recovery" || state == "shut down in recovery"
+        isClean = state == "shut down" || state == "shut down in recovery"
+    }
+
+    /// By their names in the server's files, as the program calls them.
+    private static let settings: [String: Substring] = [
+        "max_connections": "max_connections", "max_worker_processes": "max_worker_processes",
+        "max_wal_senders": "max_wal_senders", "max_prepared_transactions": "max_prepared_xacts",
+        "max_locks_per_transaction": "max_locks_per_xact",
+    ]
+
+    /// The name of the segment with a position of this timeline.
+    func segment(of position: LogPosition) -> String { position.segment(of: segmentBytes, on: timeline) }
+}
