@@ -76,7 +76,8 @@ let package = Package(
             name: "holdfast-agent",
             dependencies: [
                 "Domain", "Ports", "Agent", "AgentAdapters", "ConfigurationFile", "Program", "LineTransport",
-                "PostgreSQL", "TLS", "Host", "CLinux", arguments, logging,
+                "PostgreSQL", "TLS", "Host", "CLinux", "AgentFile", "AgentMemory", "CloudServices", "Databases",
+                arguments, logging,
             ],
             swiftSettings: small,
             linkerSettings: smallProgram + [
@@ -122,7 +123,8 @@ let package = Package(
         .target(
             name: "Commands",
             dependencies: [
-                "Domain", "Runbook", "PlanFile", "Ports", "Cryptography", "YAML", "OperatorAPI", arguments,
+                "Domain", "Runbook", "PlanFile", "Ports", "Cryptography", "YAML", "OperatorAPI", "AgentFile",
+                "ConfigurationFile", arguments,
             ]
         ),
 
@@ -164,12 +166,30 @@ let package = Package(
         .target(name: "PostgreSQL", dependencies: ["CLibPQ", "DNS", "Domain"], swiftSettings: small),
         .systemLibrary(name: "CLinux"),
         // The machine that a program runs on: its clock, service manager, files and processes.
-        .target(name: "Host", dependencies: ["CLinux", "Domain", "Ports"], swiftSettings: small),
+        .target(name: "Host", dependencies: ["CLinux", "Domain", "Ports", nio], swiftSettings: small),
+        // What agent.yaml says of databases, backups and services: the agent reads it, and so does `holdfast plan iam`.
+        .target(name: "AgentFile", dependencies: ["Domain", "ConfigurationFile", "Ports"], swiftSettings: small),
+        // What an agent keeps on its disk.
+        .target(name: "AgentMemory", dependencies: ["Domain", "Cryptography", "Host", "Ports"], swiftSettings: small),
+        .target(
+            name: "CloudServices",
+            dependencies: ["Domain", "AWS", "AgentFile", "HTTP", "Host", "Ports", logging],
+            swiftSettings: small
+        ),
+        .target(
+            name: "Databases",
+            dependencies: [
+                "Domain", "AWS", "AgentFile", "AgentMemory", "CLinux", "CloudServices", "ConfigurationFile",
+                "Cryptography", "HTTP", "Host", "Ports", "PostgreSQL",
+            ],
+            swiftSettings: small
+        ),
+        // Fences, hooks, checks and the status page.
         .target(
             name: "AgentAdapters",
             dependencies: [
-                "Domain", "Ports", "ConfigurationFile", "Host", "Cryptography", "AWS", "DNS", "HTTP", "PostgreSQL",
-                "CLinux", nio, nioPosix, logging,
+                "Domain", "Ports", "ConfigurationFile", "Host", "AWS", "DNS", "HTTP", "PostgreSQL", "CLinux",
+                "AgentFile", "AgentMemory", "CloudServices", "Databases", nio, nioPosix, logging,
             ],
             swiftSettings: small
         ),
@@ -237,7 +257,7 @@ let package = Package(
         ),
         .testTarget(
             name: "HTTPTests",
-            dependencies: ["Domain", "Ports", "AgentAdapters", "HTTP", "TestSupport", nio, nioPosix]
+            dependencies: ["Domain", "Ports", "AgentAdapters", "HTTP", "TestSupport", "Host", nio, nioPosix]
         ),
         .testTarget(
             name: "StoreTests",
@@ -255,23 +275,22 @@ let package = Package(
         .testTarget(
             name: "PostgreSQLTests",
             dependencies: [
-                "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "Host", "PostgreSQL",
-                "AgentAdapters",
-                logging,
+                "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "Host", "PostgreSQL", "AgentAdapters",
+                "AgentFile", "AgentMemory", "Databases", logging,
             ]
         ),
         .testTarget(
             name: "AgentAdaptersTests",
             dependencies: [
-                "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", nio,
-                nioPosix, logging,
+                "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", "AgentFile",
+                "AgentMemory", "CloudServices", "Databases", nio, nioPosix, logging,
             ],
             exclude: ["Memory/Released"]
         ),
         // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
         .testTarget(
             name: "AgentProgramTests",
-            dependencies: ["TestSupport", "Domain", "Ports", "Host", "AgentAdapters"],
+            dependencies: ["TestSupport", "Domain", "Ports", "Host", "AgentMemory", "Databases"],
             exclude: ["supervisor.py", "writer.py"]
         ),
         .testTarget(
