@@ -13,6 +13,8 @@ package struct AgentMachine: Sendable {
     private var observerRole = ObserverRole()
     private var reportEvery = Detection().reportEvery
     private var reportDue: Instant?
+    /// No change of a check is reported before.
+    private var nextChangeReport = Instant.boot
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
     /// The controller that ordered each hook: it gets the result.
@@ -200,14 +202,26 @@ package struct AgentMachine: Sendable {
         return assigned.map { [.run(key, $0)] } ?? []
     }
 
-    /// A change of status is reported at once.
     private mutating func note(_ observation: Observation, of key: CheckKey, at now: Instant) -> [Effect] {
         let hasChanged = checks.change(key) { check in
             check.isRunning = false
             return check.hysteresis.take(observation, at: now)
         }
-        return hasChanged == true ? report(at: now) : []
+        return hasChanged == true ? reportChange(at: now) : []
     }
+
+    /// A change of status is reported at once. But each report has all checks, and hundreds may change together: a report for each would
+    /// keep controllers from granting. So after one, a large agent gathers the next changes for a millisecond a check.
+    private mutating func reportChange(at now: Instant) -> [Effect] {
+        guard checks.count > Self.mostUngatheredChecks, now < nextChangeReport else {
+            nextChangeReport = now + .milliseconds(checks.count)
+            return report(at: now)
+        }
+        reportDue = min(reportDue ?? nextChangeReport, nextChangeReport)
+        return []
+    }
+
+    private static var mostUngatheredChecks: Int { 100 }
 
     private mutating func note(_ measured: HostReport, at now: Instant) -> [Effect] {
         host.loopLag = max(host.loopLag, measured.loopLag)

@@ -82,6 +82,29 @@ struct CheckTimesTests {
         #expect(Self.runs(&machine, at: Double(first) / 10 + 3600.1))
     }
 
+    /// A report for each would make the controllers' work grow with the square of the checks.
+    @Test func manyChecksThatChangeTogetherShareTheirReports() throws {
+        let checks = (1...200).map { number in
+            var one = check
+            (one.check, one.downAfter) = (CheckID("api-\(number)"), 1)
+            return one
+        }
+        var machine = agent(check)
+        let assignment = CheckAssignment(version: 2, reportEvery: .seconds(1), checks: checks)
+        _ = machine.handle(.received("c1", .assignment(assignment)), at: .at(0))
+        _ = machine.handle(.ticked, at: .at(5))
+        func reports(_ effects: [AgentMachine.Effect]) -> [AgentReport] {
+            effects.compactMap { if case .send(.report(let report), _) = $0 { report } else { nil } }
+        }
+        let bad = Observation(outcome: .failed, summary: "", took: .zero)
+        let first = checks.flatMap { reports(machine.handle(.checkEnded(AgentMachine.CheckKey($0), bad), at: .at(5))) }
+        #expect(first.map { $0.checks.count { $0.status == .down } } == [1])
+        #expect(reports(machine.handle(.ticked, at: .at(5))).isEmpty)
+        let next = machine.nextWake(after: .at(5))
+        #expect(next <= .at(5.25))
+        #expect(reports(machine.handle(.ticked, at: next)).map { $0.checks.count { $0.status == .down } } == [200])
+    }
+
     private static func runs(_ machine: inout AgentMachine, at seconds: Double) -> Bool {
         machine.handle(.ticked, at: .at(seconds)).contains { if case .run = $0 { true } else { false } }
     }
