@@ -57,7 +57,8 @@ extension DNSRecordPlan {
 
 extension DNSGroup {
     fileprivate func advice(on staying: [DNSNeighbour], _ state: ApplicationState) -> String {
-        let active = state.assignment.region
+        // They have not moved with the application, so they are the active region's only while that is its home.
+        let home = state.assignment.region == state.plan.home ? state.plan.home : nil
         let regions = state.plan.regions.map(\.id)
         let missing = staying.compactMap { neighbour -> DNSRecordPlan? in
             guard let type = DNSRecordType(rawValue: neighbour.type),
@@ -66,7 +67,7 @@ extension DNSGroup {
             record.type = type
             // Only people know the addresses elsewhere. What stands there until then is refused by lint.
             for region in record.values.keys {
-                record.values[region] = region == active ? neighbour.values : ["ADDRESS-IN-\(region)"]
+                record.values[region] = region == home ? neighbour.values : ["ADDRESS-IN-\(region)"]
             }
             return record
         }

@@ -51,6 +51,14 @@ import Testing
         #expect(cluster.run(atMost: .seconds(20)) { cluster.activeRegion == "b" } != nil)
     }
 
+    @Test func afterAFailoverTheAddressIsNotOfferedForTheNewRegion() throws {
+        let cluster = Self.cluster(beside: [Self.address])
+        cluster.kill("a")
+        #expect(cluster.run(atMost: .seconds(20)) { cluster.activeRegion == "b" } != nil)
+        let note = try #require(try Self.readiness(cluster).notes?.first { $0.contains("AAAA") })
+        #expect(note.hasSuffix("values: {a: [ADDRESS-IN-a], b: [ADDRESS-IN-b]}}"))
+    }
+
     @Test func peopleAreToldOnceUntilItMovesToo() throws {
         let cluster = Self.cluster(beside: [Self.address])
         cluster.run(for: .seconds(600))
