@@ -223,7 +223,8 @@ class Day:
         hold(2, epoch == len(self.turns), f"the shop was moved {epoch - 1} times, not {len(self.turns) - 1}")
         rules.always_served(self.terms, company.maintenance)
         lost = [company.east.name, *(host.known for host in company.east.hosts)]
-        rules.pages_have_causes(company.pager.pages, self.daylight.words, self.outage, lost)
+        words = self.daylight.words + [habit.paged for habit in self.habits if habit.paged]
+        rules.pages_have_causes(company.pager.pages, words, self.outage, lost)
         rules.pages_come_once(company.pager.pages)
         self.read_pages()
 

@@ -15,6 +15,8 @@ Where people must be told of it in daylight, `TOLD` is the word that has to appe
 if Holdfast says that it would stop a move, and otherwise when the lost region is back. Without `fix` they type the command that
 `holdfast ready` names, if it says no.
 
+Where it makes a planned move stop orders for a while, so that a page is right, `PAGED` is the cause that such a page has to name.
+
 Two habits that have a word of `ABOUT` in common are never drawn together: no server has two versions.
 """
 
@@ -36,6 +38,7 @@ class Habit:
     name: str
     who: str
     told: str | None
+    paged: str | None
     about: frozenset[str]
     moments: frozenset[str]
 
@@ -53,9 +56,9 @@ def read(file: Path) -> Habit:
     moments = {one.name for one in module.body if isinstance(one, ast.FunctionDef)}
     if not moments or not moments <= set(MOMENTS):
         raise SystemExit(f"{file}: its functions must be some of {', '.join(MOMENTS)}")
-    told, about = (ast.literal_eval(values[name]) if name in values else None for name in ("TOLD", "ABOUT"))
+    told, paged, about = (ast.literal_eval(values[name]) if name in values else None for name in ("TOLD", "PAGED", "ABOUT"))
     who = (ast.get_docstring(module) or "").partition("\n")[0]
-    return Habit(file.stem, who, told, frozenset((about or "").split()), frozenset(moments))
+    return Habit(file.stem, who, told, paged, frozenset((about or "").split()), frozenset(moments))
 
 
 @cache

@@ -3,6 +3,8 @@
 from company import Company
 
 ABOUT = "replication"
+# After a move home no order is confirmed until the other side has rejoined.
+PAGED = "wait for a synchronous standby"
 
 
 def files(company: Company) -> None:
