@@ -105,7 +105,7 @@ package final class OneShot<Value: Sendable>: Sendable {
 }
 
 /// Bounds how many things go on at a time; the others wait in their order.
-package final class Turns: Sendable {
+package final class Semaphore: Sendable {
     private let state: Mutex<(free: Int, waiting: [CheckedContinuation<Void, Never>])>
 
     package init(of count: Int) { state = Mutex((count, [])) }

@@ -46,7 +46,7 @@ struct RollbackCommand: AsyncParsableCommand {
 struct InvalidateCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: ServiceAction.invalidate.verb,
-        abstract: "Drops what Amazon CloudFront has stored, so that it fetches it again."
+        abstract: "Invalidates paths in the cache of Amazon CloudFront."
     )
 
     @OptionGroup var service: ServiceWorkOptions

@@ -54,7 +54,7 @@ final class CredentialProvider: Sendable {
         let origin = try await origin(at: now)
         if case .keys(let keys) = origin { return keys }
         while true {
-            switch state.withLock({ $0.turn(for: origin, at: now) }) {
+            switch state.withLock({ $0.next(for: origin, at: now) }) {
             case .use(let credentials): return credentials
             case .renew: return try await renew(origin, at: now)
             case .wait(let end):
@@ -87,13 +87,13 @@ final class CredentialProvider: Sendable {
         /// Those who wait for the request that renews; `nil` while there is none. They learn why it failed, or look again.
         var waiting: [OneShot<AWSFailure?>]?
 
-        enum Turn {
+        enum Next {
             case use(AWSCredentials)
             case renew
             case wait(OneShot<AWSFailure?>)
         }
 
-        mutating func turn(for origin: CredentialOrigin, at now: Timestamp) -> Turn {
+        mutating func next(for origin: CredentialOrigin, at now: Timestamp) -> Next {
             if let held = held(for: origin, at: now), waiting != nil || now < renewal { return .use(held) }
             guard waiting != nil else {
                 waiting = []

@@ -200,7 +200,7 @@ nonisolated struct WireHookStatus: Sendable {
 
   var state: WireHookStatus.OneOf_State? = nil
 
-  /// Never started here, by a ledger that would know.
+  /// The ledger is intact and has no entry: it was never started here.
   var notStarted: WireHookStatus.NotStarted {
     get {
       if case .notStarted(let v)? = state {return v}
@@ -265,7 +265,7 @@ nonisolated struct WireHookStatus: Sendable {
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   nonisolated enum OneOf_State: Equatable, Sendable {
-    /// Never started here, by a ledger that would know.
+    /// The ledger is intact and has no entry: it was never started here.
     case notStarted(WireHookStatus.NotStarted)
     case running(WireHookStatus.Running)
     case succeeded(WireHookStatus.Succeeded)

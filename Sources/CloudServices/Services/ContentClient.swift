@@ -10,7 +10,7 @@ package struct ContentClient: Sendable {
     package let bucket: S3Bucket
     private let client: AWSClient
     private let deadline: Instant?
-    private let turns = Turns(of: ContentClient.mostAtOnce)
+    private let turns = Semaphore(of: ContentClient.mostAtOnce)
 
     /// - Parameters:
     ///   - name: the bucket's.

@@ -1,3 +1,4 @@
+import AgentFile
 import ArgumentParser
 import Domain
 
@@ -27,8 +28,8 @@ struct PlanIAMCommand: RunnableCommand {
             throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
         }
         var policies = [NamedPolicy(of: "each controller", AccessPolicy.controllers(of: plan))]
-        var outlines: [(file: String, agent: AgentOutline)] = []
-        for path in agents { outlines.append((path, try AgentOutline.read(path))) }
+        var outlines: [(file: String, agent: AgentResources)] = []
+        for path in agents { outlines.append((path, try AgentResources.read(path))) }
         policies += outlines.map { NamedPolicy(of: $0.file, AccessPolicy.agent($0.agent, in: plan)) }
         for missing in findings.locate(plan.namesWithoutRights(among: outlines)) {
             environment.warn("\(missing.fileName):\(missing.place): \(missing.message)")

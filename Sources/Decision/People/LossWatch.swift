@@ -114,7 +114,7 @@ extension ClusterState {
     }
 
     /// The record of an hour that is over.
-    fileprivate func event(of hour: ExposureWatch.Hour) -> JournalEvent {
+    func event(of hour: ExposureWatch.Hour) -> JournalEvent {
         let exposures = applications.compactMap { application, state -> HourlyExposure? in
             guard state.plan.measuresLoss else { return nil }
             let seen = hour.exposures[application] ?? HourlyExposure(application: application)

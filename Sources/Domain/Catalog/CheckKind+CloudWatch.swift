@@ -50,7 +50,7 @@ extension CheckKind {
             parameters: [
                 .required("namespace", .text, "such as AWS/Lambda"),
                 .required("metric", .text, "its name, such as Errors"),
-                .optional("dimensions", .settings, "what it is measured of, such as {FunctionName: printapp-api}"),
+                .optional("dimensions", .settings, "the metric's dimensions, such as {FunctionName: printapp-api}"),
                 .optional(
                     "statistic",
                     .choice(["Sum", "Average", "Maximum", "Minimum", "SampleCount"]),

@@ -49,7 +49,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         outputs: .namedByStep
     )
     private static let invalidateEntry = entry(
-        "Drops what Amazon CloudFront has stored, so that it fetches it again.",
+        "Invalidates paths in the cache of Amazon CloudFront.",
         .optional(paths, .list(.text), "such as /img/*; default: everything"),
         // It has to reach every edge location.
         timeout: .seconds(1800)

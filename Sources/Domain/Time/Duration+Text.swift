@@ -55,13 +55,13 @@ extension Duration {
 }
 
 // In JSON a duration is a text such as "2s", everywhere. The standard library would write an unreadable pair of numbers;
-// the compiler picks these overloads when it makes a `Codable` conformance in this module.
+// the compiler picks these overloads when it makes a `Codable` conformance in a file that imports this module.
 extension KeyedEncodingContainer {
-    mutating func encode(_ value: Duration, forKey key: Key) throws {
+    package mutating func encode(_ value: Duration, forKey key: Key) throws {
         try encode(EncodedDuration(duration: value), forKey: key)
     }
 
-    mutating func encodeIfPresent(_ value: Duration?, forKey key: Key) throws {
+    package mutating func encodeIfPresent(_ value: Duration?, forKey key: Key) throws {
         try encodeIfPresent(value.map(EncodedDuration.init), forKey: key)
     }
 }
@@ -77,7 +77,7 @@ package struct EncodedDuration: Encodable {
 }
 
 extension KeyedDecodingContainer {
-    func decode(_ type: Duration.Type, forKey key: Key) throws -> Duration {
+    package func decode(_ type: Duration.Type, forKey key: Key) throws -> Duration {
         let text = try decode(String.self, forKey: key)
         // Between two times of day, of which a clock that was set back lies in the middle, there may be less than nothing.
         let isNegative = text.hasPrefix("-")
@@ -87,7 +87,7 @@ extension KeyedDecodingContainer {
         return isNegative ? .zero - duration : duration
     }
 
-    func decodeIfPresent(_ type: Duration.Type, forKey key: Key) throws -> Duration? {
+    package func decodeIfPresent(_ type: Duration.Type, forKey key: Key) throws -> Duration? {
         contains(key) ? try decode(type, forKey: key) : nil
     }
 }
