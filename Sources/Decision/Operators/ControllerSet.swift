@@ -1,8 +1,8 @@
 import Domain
 import OperatorAPI
 
-// The joint change of the controller set (safety contract, 3.1 rule 7). A person begins it and the leader completes it;
-// until then a person may cancel it.
+// The joint change of the controller set (safety contract, 3.1 rule 7). A person begins it and the leader completes it
+// (`Watch.completeSetChange`); until then a person may cancel it.
 extension Operators {
     mutating func change(
         _ change: ControllerChange,

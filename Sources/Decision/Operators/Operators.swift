@@ -1,6 +1,5 @@
 import Domain
 import OperatorAPI
-import Runbook
 
 /// What is asked: the questions and orders of operators. All that changes something is written into the journal with who and why.
 ///
@@ -49,7 +48,7 @@ struct Operators: Room {
         case .acknowledge, .note, .resolve, .handOver: tell(people: .ordered(command, request, by: name))
         case .abort, .retry, .skip: recovery.steer(command, for: request, by: name)
         case .answer(let question, let isApproved, let reason):
-            recovery.settle(question, isApproved: isApproved, reason: reason, for: request, by: name)
+            recovery.decide(question, isApproved: isApproved, reason: reason, for: request, by: name)
         case .drill(let drill, let application, let reason):
             recovery.drill(drill, of: application, reason: reason, for: request, by: name)
         case .move(let order): recovery.move(order, for: request, by: name)
@@ -84,7 +83,9 @@ struct Operators: Room {
     }
 
     private mutating func show(_ view: OperatorView, for request: RequestNumber) {
-        emitNow(.answer(request, OperatorAnswer(outcome(of: view), message(with: view), body: view)))
+        let lacksLeader = tellsOfNoLeader(view)
+        let message = lacksLeader ? "\(settings.id) knows no leader: \(watch.adviceWithoutLeader(at: now))" : ""
+        emitNow(.answer(request, OperatorAnswer(lacksLeader ? .noQuorumOrLeader : .done, message, body: view)))
     }
 
     /// These two views name the leader. Without one, the operator's program asks the next controller.
@@ -96,13 +97,5 @@ struct Operators: Room {
             .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps:
             false
         }
-    }
-
-    private func outcome(of view: OperatorView) -> OperatorAnswer.Outcome {
-        tellsOfNoLeader(view) ? .noQuorumOrLeader : .done
-    }
-
-    private func message(with view: OperatorView) -> String {
-        tellsOfNoLeader(view) ? "\(settings.id) knows no leader: \(watch.adviceWithoutLeader(at: now))" : ""
     }
 }

@@ -1,6 +1,5 @@
 import Domain
 import OperatorAPI
-import Runbook
 
 // A command may be refused because it names something that is not there. Then people hear which name is wrong, and which one they
 // probably meant.
@@ -42,7 +41,5 @@ extension ClusterState {
         }
     }
 
-    private var plansByPriority: [Plan] {
-        applications.values.map(\.plan).sorted { ($0.priority, $0.application) < ($1.priority, $1.application) }
-    }
+    private var plansByPriority: [Plan] { applicationsByPriority.compactMap { applications[$0]?.plan } }
 }

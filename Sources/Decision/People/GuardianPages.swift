@@ -9,9 +9,24 @@ struct GuardianWatch: Sendable {
 }
 
 extension People {
+    /// Two hosts with one certificate throw each other out, and only one at a time is heard.
+    mutating func pageAboutDouble(of agent: AgentID) {
+        for application in (watch.agents[agent]?.hello?.fences ?? []).map(\.application)
+        where cluster.applications[application] != nil {
+            raiseOnce(
+                .fence(agent, application),
+                "\(application): two hosts work as agent \(agent)",
+                details: [
+                    "both have its certificate: stop the agent on the wrong host, and give that host a certificate of its own "
+                        + "(holdfast add-host); then run holdfast incidents resolve INCIDENT --reason …"
+                ]
+            )
+        }
+    }
+
     /// A guardian that knows a later epoch than the store shows that the store has gone back
     /// (safety contract, 3.1 rule 8).
-    mutating func pageAboutStore() {
+    mutating func pageAboutLaterEpochs() {
         for application in watch.leases.keepers.keys {
             guard let keeper = watch.leases.keepers[application],
                 let region = cluster.applications[application]?.assignment.region,
@@ -49,21 +64,6 @@ extension People {
         }
         for incident in cluster.openIncidents {
             if case .guardians(let region) = incident.subject { review(incident, about: region) }
-        }
-    }
-
-    /// Two hosts with one certificate throw each other out, and only one at a time is heard.
-    mutating func pageAboutDouble(of agent: AgentID) {
-        for application in (watch.agents[agent]?.hello?.fences ?? []).map(\.application)
-        where cluster.applications[application] != nil {
-            raiseOnce(
-                .fence(agent, application),
-                "\(application): two hosts work as agent \(agent)",
-                details: [
-                    "both have its certificate: stop the agent on the wrong host, and give that host a certificate of its own "
-                        + "(holdfast add-host); then run holdfast incidents resolve INCIDENT --reason …"
-                ]
-            )
         }
     }
 

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-// People: incidents, pages and questions.
+// Incidents, their pages, and questions.
 extension People {
     /// Opens the incident about a subject, or adds to it, and pages.
     mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String]) {
@@ -42,15 +42,15 @@ extension People {
     }
 
     /// Good news, or news that requires no action.
-    mutating func notifyAbout(_ header: ExecutionHeader, _ title: String, details: [String] = []) {
+    mutating func notifyAbout(_ header: ExecutionHeader, _ title: String, details: [String]) {
         let (incident, application) = (header.incident, header.application)
         let subject =
             header.movingDrill.map { .drill($0, application) }
             ?? incident.flatMap { cluster.incidents[$0]?.subject } ?? .region(header.source, application)
         let headline = header.headline(title)
         let open = incident.flatMap { cluster.incidents[$0] }
-        let people = channels(for: application) + (open.map { escalated(in: $0, for: [application]) } ?? [])
-        notify(.note, subject, incident, headline, details, application: application, to: people.unique)
+        let recipients = channels(for: application) + (open.map { escalated(in: $0, for: [application]) } ?? [])
+        notify(.note, subject, incident, headline, details, application: application, to: recipients.unique)
     }
 
     mutating func notify(
@@ -86,7 +86,7 @@ extension People {
 
     /// With those to whom it was escalated.
     func channels(of incident: Incident) -> [Channel] {
-        let applications = incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
+        let applications = applications(in: incident)
         return (channels(for: applications) + escalated(in: incident, for: applications)).unique
     }
 
@@ -99,10 +99,24 @@ extension People {
 
     /// Where a page about it is open, also with people whose turn on call is over.
     func channelsWithPage(about incident: Incident) -> [Channel] {
-        let standing = cluster.standingPages[incident.subject.deduplicationKey] ?? []
-        let applications = incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
-        return applications.compactMap { cluster.applications[$0]?.plan.communications }
-            .flatMap { plan in standing.sorted().compactMap { plan.channel(to: $0.rawValue) } }.unique
+        let standing = (cluster.standingPages[incident.subject.deduplicationKey] ?? []).sorted()
+        return plans(in: incident).flatMap { plan in standing.compactMap { plan.channel(to: $0.rawValue) } }.unique
+    }
+
+    /// Those of a person whom the plans name.
+    func channels(to person: OperatorName, in incident: Incident) -> [Channel] {
+        plans(in: incident).compactMap { $0.channel(to: person.rawValue) }
+    }
+
+    func channelsOfAll(in incident: Incident) -> [Channel] { plans(in: incident).flatMap(\.staffChannels).unique }
+
+    private func plans(in incident: Incident) -> [Communications] {
+        applications(in: incident).compactMap { cluster.applications[$0]?.plan.communications }
+    }
+
+    /// One that names none concerns all.
+    private func applications(in incident: Incident) -> [ApplicationID] {
+        incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
     }
 
     func channels(for applications: [ApplicationID]) -> [Channel] {
@@ -132,6 +146,8 @@ extension People {
 }
 
 extension IncidentSubject {
+    fileprivate var isDrill: Bool { if case .drill = self { true } else { false } }
+
     /// Every page ends with one whole command that is safe to type: it shows the trouble as it is then, and changes nothing.
     func lastLine(of incident: IncidentID?) -> String {
         let words: String =
@@ -185,8 +201,8 @@ extension People {
         record(.incident(.handedOver(id: incident.id, to: person, by: name)))
         let own = channels(to: person, in: incident)
         let title = "\(person) leads the work on: \(incident.headline)"
-        let people = (own + channelsWithPage(about: incident)).unique
-        notify(.note, incident.subject, incident.id, title, ["\(name) has handed it over"], to: people)
+        let recipients = (own + channelsWithPage(about: incident)).unique
+        notify(.note, incident.subject, incident.id, title, ["\(name) has handed it over"], to: recipients)
         let advice = own.isEmpty ? "; tell \(person) yourself: the plan has no such contact" : ""
         answer(request, .done, "\(person) leads the work on incident \(incident.id)\(advice)")
     }

@@ -9,21 +9,8 @@ extension People {
         notifyOfEnd(of: incident, details, to: (channelsWithPage(about: incident) + leading).unique)
     }
 
-    /// Those of a person whom the plans name.
-    func channels(to person: OperatorName, in incident: Incident) -> [Channel] {
-        let applications = incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
-        return applications.compactMap { application in
-            cluster.applications[application]?.plan.communications.channel(to: person.rawValue)
-        }
-    }
-
     private mutating func notifyOfEnd(of incident: Incident, _ details: [String], to channels: [Channel]) {
         notify(.resolved, incident.subject, incident.id, "resolved: \(incident.headline)", details, to: channels)
-    }
-
-    private func channelsOfAll(in incident: Incident) -> [Channel] {
-        let applications = incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
-        return applications.flatMap { cluster.applications[$0]?.plan.communications.staffChannels ?? [] }.unique
     }
 
     /// Sends again what an earlier leader could not deliver.
@@ -176,10 +163,6 @@ extension PendingNotification {
 
 extension Incident {
     fileprivate var overSince: [String] { resolvedAt.map { ["it ended at \($0)"] } ?? [] }
-}
-
-extension IncidentSubject {
-    var isDrill: Bool { if case .drill = self { true } else { false } }
 }
 
 /// The notifications that are still to be delivered, by channel, with growing pauses between tries.

@@ -97,7 +97,7 @@ struct People: Room {
     }
 
     private mutating func reviewAsLeader() {
-        pageAboutStore()
+        pageAboutLaterEpochs()
         pageAboutBlindness()
         pageAboutChecks()
         pageAboutThinLeases()

@@ -165,7 +165,7 @@ extension Recovery {
     }
 }
 
-// Drills: when they are due, and what keeps one from beginning (safety contract, 3.2; failure F14).
+// When they are due, and what keeps one from beginning.
 extension Recovery {
     /// A drill of one application, with what the journal tells of it.
     struct PlannedDrill {
@@ -263,8 +263,7 @@ extension Recovery {
     private func doubt(about region: RegionID, _ state: ApplicationState) -> String? {
         switch watch.commonVerdict(on: region, of: state) {
         case .agreed(.healthy):
-            let judge = watch.verdicts.judges[JudgedPair(application: state.plan.application, region: region)]
-            return judge?.suspected(by: state.plan.detection).map { "\(region) may be \($0.verdict.rawValue)" }
+            return watch.suspected(region, of: state).map { "\(region) may be \($0.verdict.rawValue)" }
         case .agreed(let verdict): return "\(region) is \(verdict.rawValue)"
         case .split: return "the controllers do not agree on \(region)"
         case nil: return "too few controllers have a verdict on \(region)"

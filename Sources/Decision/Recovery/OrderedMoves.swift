@@ -24,7 +24,7 @@ extension Recovery {
         if !order.dryRun { makeWay(for: intent) }
         var (best, denials) = judge(intent, state)
         for index in denials.indices where denials[index].gate == .targetHealth {
-            denials[index].reason += recovery(of: best ?? target, state)
+            denials[index].reason += remark(onHealing: best ?? target, state)
         }
         var view = moveView(order, intent.cause, state, best, denials)
         guard denials.isEmpty, let chosen = best else {
@@ -45,7 +45,7 @@ extension Recovery {
     }
 
     /// When a target that has healed may be healthy; nothing where that is not in sight.
-    private func recovery(of target: RegionID?, _ state: ApplicationState) -> String {
+    private func remark(onHealing target: RegionID?, _ state: ApplicationState) -> String {
         guard let target, let suspected = watch.suspected(target, of: state), suspected.verdict == .healthy else {
             return ""
         }

@@ -1,5 +1,4 @@
 import Domain
-import Runbook
 
 // After a restore nothing is done for an application until a person has declared where it is active
 // (safety contract, 3.1 rule 8).

@@ -46,7 +46,7 @@ extension Recovery {
         }
     }
 
-    mutating func settle(
+    mutating func decide(
         _ id: QuestionID,
         isApproved: Bool,
         reason: String,

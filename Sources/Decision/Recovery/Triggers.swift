@@ -198,16 +198,11 @@ extension Recovery {
             case .simultaneousFailovers: true
             case .otherExecution: isGivenWay(to: intent, state)
             // The others have reached their verdict a moment before this one.
-            case .targetHealthier: isSuspected(state.assignment.region, of: state)
+            case .targetHealthier: watch.suspected(state.assignment.region, of: state) != nil
             case .coolDown: state.attempts.isPausing
             case .restored, .freeze, .plan, .mode, .targetHealth, .dataLoss, .readiness: false
             }
         }
-    }
-
-    private func isSuspected(_ region: RegionID, of state: ApplicationState) -> Bool {
-        let pair = JudgedPair(application: state.plan.application, region: region)
-        return watch.verdicts.judges[pair]?.suspected(by: state.plan.detection) != nil
     }
 
     private mutating func ask(_ intent: Intent, to target: RegionID, _ state: ApplicationState) {

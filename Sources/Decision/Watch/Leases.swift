@@ -116,7 +116,7 @@ extension Watch {
         return answer
     }
 
-    /// The tick comes often enough to wake everybody, so that an order to be woken needs no timer.
+    /// An order to be woken needs no timer: it only brings the next look forward.
     private mutating func carryOut(_ effects: [LeaseKeeper.Effect], of application: ApplicationID) {
         for effect in effects {
             switch effect {

@@ -177,9 +177,7 @@ extension Watch {
 
     func commonVerdict(on region: RegionID, of state: ApplicationState) -> CommonVerdict? {
         let application = state.plan.application
-        if isPlanted(.oneVerdictIsEnough) {
-            return verdicts.judges[JudgedPair(application: application, region: region)]?.proven.map { .agreed($0) }
-        }
+        if isPlanted(.oneVerdictIsEnough) { return standingVerdict(on: region, of: application).map { .agreed($0) } }
         return board.commonVerdict(on: region, of: application, under: state.planVersion)
     }
 

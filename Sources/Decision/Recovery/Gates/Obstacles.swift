@@ -21,7 +21,10 @@ struct FoundObstacle: Hashable {
             // People are paged about the exposure, the store and the shortfalls themselves.
             case .gate(.dataLoss), .store, .shortfall: false
             case .gate(.restored), .gate(.freeze), .gate(.otherExecution): false
-            case .adoption, .unfinishedMove, .gate, .votes, .runbook, .fence, .controllers: true
+            case .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.simultaneousFailovers), .gate(.targetHealth),
+                .gate(.targetHealthier), .gate(.readiness), .adoption, .unfinishedMove, .votes, .runbook, .fence,
+                .controllers:
+                true
             }
         }
 
@@ -31,7 +34,9 @@ struct FoundObstacle: Hashable {
             case .gate(.targetHealth), .gate(.targetHealthier), .gate(.dataLoss), .gate(.readiness), .votes, .runbook,
                 .fence:
                 true
-            case .adoption, .unfinishedMove, .gate, .store, .controllers, .shortfall: false
+            case .gate(.restored), .gate(.freeze), .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.otherExecution),
+                .gate(.simultaneousFailovers), .adoption, .unfinishedMove, .store, .controllers, .shortfall:
+                false
             }
         }
     }
