@@ -5,7 +5,7 @@ MOMENTS = {"leader": "controllers.leaderElected", "verdict": "failover.verdictTa
 
 def moments(lab, killed):
     """The instants of a new leader, the verdict and the new epoch."""
-    instants = {name: lab.journal.first(kind, killed)[0] for name, kind in MOMENTS.items()}
+    instants = {name: lab.recorded(kind, killed)[0] for name, kind in MOMENTS.items()}
     # The journal may get the verdict a moment after the proposal that rests on it.
-    instants["verdict"] = min(instants["verdict"], lab.journal.first("failover.proposalOpened", killed)[0])
+    instants["verdict"] = min(instants["verdict"], lab.recorded("failover.proposalOpened", killed)[0])
     return instants

@@ -49,7 +49,7 @@ def lose_primary(lab, is_synchronous=False):
     lab.kill(EAST)
     lab.expect_move(WEST, killed)
     first = lab.wait_for("orders to be taken in the west", lambda: orders(west))[0]
-    committed, _ = lab.journal.first("failover.epochCommitted", killed)
+    committed, _ = lab.recorded("failover.epochCommitted", killed)
     expect(first.taken > committed, "the new side takes nothing before the epoch has moved")
     lab.expect_safe()
     print(f"the first order is taken in the west {first.taken - killed:.2f} s after the region is lost")

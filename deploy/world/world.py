@@ -235,6 +235,10 @@ class World:
         """Waits for a record of the journal; returns its fields."""
         return self.wait(f"{kind} in the journal", seconds, lambda: self.journal.first(kind, since, matches))[1]
 
+    def recorded(self, kind: str, since: float) -> tuple[float, Any]:
+        """When a record came, and its fields. The journal is read a moment after its effects are seen, so it is waited for."""
+        return self.wait_for(f"{kind} in the journal", lambda: self.journal.first(kind, since))
+
     def wait_until_connected(self) -> None:
         self.wait_for("every controller to hear all agents", lambda: self.connected() == len(AGENTS))
 

@@ -36,7 +36,7 @@ def run(world: World) -> None:
     cut = time.time()
     network.cut_off(EAST)
     first = world.wait_for("orders to be taken in the west", lambda: orders(west))[0]
-    committed, _ = world.journal.first("failover.epochCommitted", cut)
+    committed, _ = world.recorded("failover.epochCommitted", cut)
     late = [one for one in orders(east) if one.asked > committed]
     expect(not late, f"the east takes nothing that was asked for after the epoch had moved: {late[:3]}")
     expect(first.taken > committed, "nor does the west take anything before")

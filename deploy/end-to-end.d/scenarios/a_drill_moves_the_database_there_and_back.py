@@ -78,7 +78,7 @@ def a_failure_of_the_standby_cuts_it_short(world: World, taken: Path) -> None:
     killed = time.time()
     world.cluster.kill_region(WEST)
     world.expect_move(EAST, killed)
-    committed, moved = world.journal.first("failover.epochCommitted", killed)
+    committed, moved = world.recorded("failover.epochCommitted", killed)
     expect("scenario" in moved["cause"], f"the plan's own scenario brings it home: {moved}")
     ended = drill(world, ORDERED)
     expect(ended["last"]["outcome"] == "aborted" and "away" not in ended, f"the drill is cut short: {ended}")
