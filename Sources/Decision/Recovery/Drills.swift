@@ -230,7 +230,8 @@ extension Recovery {
         let dues = planned.flatMap { drill in
             [drill.mayBeginAt(after: last), drill.overdueAt] + drill.calendarDues(at: now.wall, after: last)
         }
-        return (dues + tripDues).map { now.instant + ($0 - now.wall) }
+        // A trip that is to end at once has the earliest time there is, from which nothing can be subtracted.
+        return (dues + tripDues).filter { $0 > now.wall }.map { now.instant + ($0 - now.wall) }
     }
 
     // MARK: Peace
