@@ -70,9 +70,12 @@ struct AgentCheck {
         let sights = await withTaskGroup(of: (NetworkAddress, Result<ControllerProbe.Sight, PortError>).self) { group in
             for address in addresses {
                 group.addTask {
-                    do throws(PortError) { return (address, .success(try await probe.look(at: address))) } catch {
-                        return (address, .failure(error))
+                    // Awaited first: optimised by Swift 6.3, a task's tuple is spoilt by an `await` within it.
+                    let sight: Result<ControllerProbe.Sight, PortError>
+                    do throws(PortError) { sight = .success(try await probe.look(at: address)) } catch {
+                        sight = .failure(error)
                     }
+                    return (address, sight)
                 }
             }
             return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }

@@ -239,7 +239,8 @@ struct ObjectCopy {
                     group.addTask {
                         do throws(AWSFailure) {
                             let range = start..<min(start + size, version.bytes)
-                            return .success((index, try await copy(range, as: index + 1, of: upload)))
+                            let part = try await copy(range, as: index + 1, of: upload)
+                            return .success((index, part))
                         } catch {
                             return .failure(error)
                         }

@@ -143,7 +143,10 @@ extension RFC2136Provider {
             var outputs: [Int: Output] = [:]
             for (position, item) in items.enumerated() {
                 if position >= Self.questionsAtOnce, let (done, output) = await group.next() { outputs[done] = output }
-                group.addTask { (position, await work(item)) }
+                group.addTask {
+                    let output = await work(item)
+                    return (position, output)
+                }
             }
             for await (done, output) in group { outputs[done] = output }
             return items.indices.compactMap { outputs[$0] }
