@@ -41,7 +41,7 @@ extension LoneWrites {
     }
 }
 
-/// Why a rejoin has not begun: it would replace what exists only on this server, and nobody has said that it may.
+/// Why a rejoin has not begun: it would replace what exists only on this server, and no one has said that it may.
 package struct RejoinRefusal: Hashable, Sendable {
     /// One line for people.
     package let reason: String

@@ -105,7 +105,7 @@ extension Operators {
     }
 }
 
-// Two people may have the plan's file, and one of them an older copy: whoever applies a plan hears what it takes away.
+// Two people may have the plan's file, and one of them an older copy: the person who applies a plan hears what it takes away.
 extension ApplicationState {
     /// What the plan in force has and the new one lacks, in words; `nil` if there is nothing.
     func removals(by new: Plan) -> String? {

@@ -216,7 +216,7 @@ final class PutOffMail: Sendable {
 }
 
 extension Domain.Notification {
-    /// Whoever reads that something is over need not read afterwards that it began.
+    /// People who read that something is over need not read afterwards that it began.
     fileprivate func isReplaced(by newer: Domain.Notification) -> Bool {
         deduplicationKey == newer.deduplicationKey
             || newer.severity == .resolved && application == newer.application && incident == newer.incident

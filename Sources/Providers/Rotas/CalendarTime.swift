@@ -101,7 +101,7 @@ struct CalendarZones {
         usual = self.zone(own ?? (definitions.count == 1 ? definitions.keys.first : nil))
     }
 
-    /// The zone of that name; what nobody defines is the usual one.
+    /// The zone of that name; what no one defines is the usual one.
     func zone(_ name: String?) -> CalendarZone {
         guard let name else { return usual }
         return TimeZone(identifier: WindowsZones.names[name] ?? name).map { .known($0) } ?? definitions[name] ?? usual

@@ -116,7 +116,7 @@ extension Step {
 }
 
 /// How long a drill that moves the application can take, but for people, and for databases that become standbys again: these may have
-/// to copy all data, and interrupt nobody.
+/// to copy all data, and interrupt no one.
 package struct DrillBound: Hashable, Sendable {
     package let there: Duration
     package let stay: Duration

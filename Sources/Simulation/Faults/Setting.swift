@@ -127,7 +127,7 @@ package struct Setting: Hashable, Sendable {
         if random.chance(0.3) { setting.signsOfLifeEvery = .seconds(10) }
         if random.chance(0.5) { setting.drillsEvery = .seconds(random.pick([8, 40])) }
         setting.preparesMoves = random.chance(0.3)
-        // Nobody helps with a failed step before the storm is over.
+        // No one helps with a failed step before the storm is over.
         setting.drillsMove = random.chance(0.3) && setting.hookFailures == 0
         return setting
     }

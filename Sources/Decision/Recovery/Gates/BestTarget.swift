@@ -43,7 +43,7 @@ extension Recovery {
         _ state: ApplicationState,
         to target: RegionID?
     ) -> [Denial] {
-        // Nobody is there to override what denies a drill's way home.
+        // No one is there to override what denies a drill's way home.
         if case .failback(let order) = cause, order.drill != nil { return [] }
         guard cause.isPlanned, state.assignment.isActivated, cause.order?.overrides.contains(.readiness) != true,
             let scenario = state.plan.movingScenario(for: cause)
