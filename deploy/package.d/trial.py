@@ -98,6 +98,8 @@ def runs_under_systemd(host: Host) -> None:
     wait_for("both agents", lambda: are_connected(host))
     host.run("holdfast", "plan", "apply", "/root/plan.yaml", "--reason", "first")
     wait_for("the fence to open", lambda: is_open(host))
+    for program in "holdfast-agent", "holdfast-controller":
+        host.run(program, "--check")
 
 
 def survives_a_killed_agent(host: Host) -> None:
@@ -202,6 +204,8 @@ def use_programs(host: Host, binaries: Path) -> None:
     for layer in layers:
         layer.mkdir()
     run("mount", "-t", "overlay", "-o", f"lowerdir=/,upperdir={layers[0]},workdir={layers[1]}", "overlay", host.root)
+    # The copy begins without what Holdfast has left on this machine.
+    shutil.rmtree(host.root / "var/lib/holdfast", ignore_errors=True)
     for program in PACKAGES:
         shutil.copy(binaries / program, host.root / "usr/bin")
     for unit in (DEPLOY / "systemd").glob("*.service"):
