@@ -10,9 +10,12 @@ HANDBOOK = CORE / "Decision.docc/Decision.md"
 BELOW = [Path("Sources", name) for name in ("Domain", "OperatorAPI", "Runbook")]
 
 TYPE = re.compile(r"^(?:package )?(?:final )?(?:struct|enum|class|protocol|typealias) (\w+)", re.MULTILINE)
+NESTED = re.compile(r"^ +(?:\w+ )?(?:struct|enum|typealias) (\w+)", re.MULTILINE)
 EXTENSION = re.compile(r"^extension ([^\n:{]+?)(?::[^\n]*)? \{\n(.*?)^\}", re.MULTILINE | re.DOTALL)
 MEMBER = re.compile(r"^    (?:package |static |mutating )*(?:func|var|let) (\w+)", re.MULTILINE)
-DECLARED = re.compile(r"\b(?:func|var|let|case) (\w+)|(\w+):")
+DECLARED = re.compile(r"\b(?:func|var|let|case) (\w+)|\b([a-z]\w*):")
+#: A name, unless it is that of a type within another.
+NAME = re.compile(r"\b[a-z]\w*|(?<![.\w])[A-Z]\w*")
 #: Comments, and the words of texts without what they interpolate.
 PROSE = re.compile(r'//[^\n]*|"[^"\\\n]*"')
 
@@ -41,7 +44,8 @@ def offered(text: str) -> set[str]:
 
 
 def declared(text: str) -> set[str]:
-    return set(TYPE.findall(text)) | {name or label for name, label in DECLARED.findall(text)}
+    """Names of members, parameters and variables: several types may have the same."""
+    return {name or label for name, label in DECLARED.findall(text)}
 
 
 def faults() -> list[str]:
@@ -54,12 +58,13 @@ def faults() -> list[str]:
     common = "".join(text for folder in BELOW for text in code(folder).values())
     found = []
     for room in allowed:
-        known = declared(common + "".join(texts[other] for other in allowed[room]))
+        own = "".join(texts[other] for other in allowed[room])
+        known = declared(common + own) | set(NESTED.findall(own))
         foreign = {name: other for other in allowed if other not in allowed[room] for name in offered(texts[other]) - known}
         for file, text in files[room].items():
             for number, line in enumerate(text.splitlines(), 1):
                 found += [f"{file}:{number}: {room} may not use {name} of {foreign[name]}: move it down, or return what was found"
-                          for name in re.findall(r"\w+", line) if name in foreign]
+                          for name in NAME.findall(line) if name in foreign]
     return found
 
 
