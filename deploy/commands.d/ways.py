@@ -16,7 +16,7 @@ NAMES = {
     r"\bDIRECTORY\b": "$binaries",
     # What is measured does not matter here, so it needs no release build.
     r"^deploy/bench (?!--binaries)": "deploy/bench --binaries $binaries ",
-    r"--minutes 60\b": "--minutes 3",
+    r"--minutes 60\b": "--minutes 2",
     r"--runs 20\b": "--runs 1",
     r"--applications 200\b": "--applications 10",
     r"--agents 10+\b": "--agents 50",
@@ -56,6 +56,7 @@ WAYS = {
     "holdfast plan apply acme/shop.yaml": "cp plan.yaml acme/shop.yaml; {}",
     "holdfast plan iam": "on_aws; {}",
     "holdfast plan lint FILE": "cp plan.yaml FILE; {}",
+    "holdfast ready": "wait_for holdfast ready; {}",
     "holdfast reject": "asked; {}",
     "holdfast status --watch": LOOKS,
     "holdfast switchover": "at us-east-1; {}",
