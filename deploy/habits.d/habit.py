@@ -15,7 +15,7 @@ Where people must be told of it in daylight, `TOLD` is the word that has to appe
 if Holdfast says that it would stop a move, and otherwise when the lost region is back. Without `fix` they type the command that
 `holdfast ready` names, if it says no.
 
-Where it makes a planned move stop orders for a while, so that a page is right, `PAGED` is the cause that such a page has to name.
+Where a page is right but need not come, as when a planned move stops orders for a while, `PAGED` is the cause that such a page has to name.
 
 Two habits that have a word of `ABOUT` in common are never drawn together: no server has two versions.
 """

@@ -3,6 +3,8 @@
 from company import Company
 
 TOLD = "filling up"
+# The agent of that host has its state on the same disk.
+PAGED = "the disk of /var/lib/holdfast"
 
 
 def hosts(company: Company) -> None:
