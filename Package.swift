@@ -221,7 +221,7 @@ let package = Package(
         .testTarget(
             name: "DecisionTests",
             dependencies: ["TestSupport", "Domain", "Runbook", "Decision", "OperatorAPI"],
-            exclude: ["Cluster/six-hours.txt"]
+            exclude: ["Cluster/Briefings", "Cluster/metrics.txt", "Cluster/six-hours.txt"]
         ),
         .testTarget(
             name: "ControllerTests",

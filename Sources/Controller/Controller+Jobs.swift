@@ -40,7 +40,7 @@ extension Controller {
         case .readAcknowledgements(let page): begin { await $0.readAcknowledgements(of: page) }
         case .notify(let pending): begin { $0.handle(.notificationEnded(pending, failure: await $0.deliver(pending))) }
         case .notifyWithoutQuorum(let pending):
-            begin { $0.handle(.notifiedWithoutQuorum(pending, failure: await $0.send(pending).deliveryFailure)) }
+            begin { $0.handle(.notifiedWithoutQuorum(pending, failure: await $0.deliver(pending, asLeader: false))) }
         }
     }
 
@@ -127,15 +127,25 @@ extension Controller {
         }
     }
 
-    func deliver(_ pending: PendingNotification) async -> DeliveryFailure? {
-        await whileLeading { await self.send(pending) }.deliveryFailure
+    func deliver(_ pending: PendingNotification, asLeader: Bool = true) async -> DeliveryFailure? {
+        var message = pending
+        if pending.notification.severity == .page, let machine {
+            message.notification = await Self.briefed(pending, by: machine)
+        }
+        message.notification.link = link(in: pending)
+        let result = asLeader ? await whileLeading { [message] in await self.send(message) } : await send(message)
+        if result.deliveryFailure != nil { tally.failedMessages[pending.channel.id, default: 0] += 1 }
+        return result.deliveryFailure
+    }
+
+    /// From a copy and beside the actor: a page may be about hundreds of applications.
+    private static func briefed(_ pending: PendingNotification, by machine: ControllerMachine) async -> Notification {
+        machine.briefed(pending)
     }
 
     private nonisolated func send(_ pending: PendingNotification) async -> Result<Void, PortError> {
-        var notification = pending.notification
-        notification.link = await link(in: pending)
         do throws(PortError) {
-            return .success(try await ports.notifiers.notifier(for: pending.channel).deliver(notification))
+            return .success(try await ports.notifiers.notifier(for: pending.channel).deliver(pending.notification))
         } catch {
             return .failure(error)
         }

@@ -103,6 +103,7 @@ extension Controller {
         }
         term = won
         toldUpkeep = nil
+        tally.elections += 1
         logger.notice("leads", metadata: ["term": "\(won)"])
         handle(.electionWon(won))
     }

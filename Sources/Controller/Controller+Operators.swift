@@ -22,11 +22,28 @@ extension Controller {
             case .backup(let after): await showBackup(after: after, for: number)
             case .testChannel(let channel, let application):
                 test(channel, of: application, by: request.from, for: number)
-            case .applyPlan(let source, let fileName, let reason, let dryRun):
+            case .applyPlan(let source, let fileName, let reason, let dryRun, let overrides):
                 let reading = ports.plans.parse(text: source, fileName: fileName)
                 let facts = machine?.lintFacts(for: reading.plan?.application) ?? LintFacts()
-                let offer = await judge(reading, facts, source: source, reason: reason, dryRun: dryRun)
+                let present = reading.plan.flatMap { machine?.cluster.applications[$0.application]?.plan }
+                var offer = await judge(
+                    reading,
+                    replacing: present,
+                    facts,
+                    source: source,
+                    reason: reason,
+                    dryRun: dryRun
+                )
+                offer.overrides = overrides ?? []
                 handle(.planOffered(number, by: request.from, offer))
+            case .status, .ready:
+                guard let machine else { return }
+                let effects = await Self.effects(
+                    of: .asked(number, by: request.from, command),
+                    in: machine,
+                    at: ports.time.now
+                )
+                for case .answer(let number, let answer) in effects { reply(answer, to: number) }
             case let command: handle(.asked(number, by: request.from, command))
             }
         } catch {
@@ -40,9 +57,21 @@ extension Controller {
         }
     }
 
+    /// Asks a copy of the machine, beside the actor: some questions look at every agent for every application.
+    private static func effects(
+        of question: ControllerMachine.Event,
+        in machine: ControllerMachine,
+        at now: Moment
+    ) async -> [ControllerMachine.Effect] {
+        var copy = machine
+        let outcome = copy.handle(question, at: now)
+        return outcome.immediate + outcome.afterCommit
+    }
+
     /// Tries what the plan names, files too: beside the actor, which has agents to answer.
     private nonisolated func judge(
         _ reading: PlanReading,
+        replacing present: Plan?,
         _ facts: LintFacts,
         source: String,
         reason: String,
@@ -52,6 +81,7 @@ extension Controller {
         if let plan = reading.plan { rota = await ports.rotas?.obstacle(in: plan, at: ports.time.now.wall) }
         return PlanOffer(
             reading,
+            replacing: present,
             facts: facts,
             dns: ports.dns,
             notifiers: ports.notifiers,
@@ -174,6 +204,11 @@ extension Controller {
 extension Controller: LinkDesk {
     package func linkedIncident(_ id: IncidentID, on channel: ChannelID) -> LinkedIncident? {
         machine?.linkedIncident(id, on: channel, at: ports.time.now.wall)
+    }
+
+    package nonisolated func briefing(of id: IncidentID, on channel: ChannelID) async -> [String] {
+        let machine = await machine
+        return machine?.briefingBehindLink(to: id, on: channel) ?? []
     }
 
     /// By which people acknowledge a page; `nil` for other messages, and where there are no links.

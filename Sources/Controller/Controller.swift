@@ -30,6 +30,7 @@ package actor Controller {
     /// Records were missing among those that were followed.
     var isJournalMissed = false
     var requests = RequestBook()
+    var tally = Tally()
     /// Until the cluster state is known there is no machine: the agents that have connected, and the obstacle to the start.
     var start = StartState()
     /// What is decided and not stored yet, in order, and a sign for each.
@@ -189,6 +190,7 @@ package actor Controller {
                 return error
             }
             confirmedAt = max(confirmedAt ?? asked, asked)
+            tally.commits.note(ports.time.now.instant - asked)
         }
         for record in records { logger.info("\(record.event.summary)") }
         for effect in commits.flatMap(\.effects) { dispatch(effect) }

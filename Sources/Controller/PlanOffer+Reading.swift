@@ -10,6 +10,7 @@ extension PlanOffer {
     /// What is passed as `rota` says why this controller cannot tell who is on call.
     init(
         _ reading: PlanReading,
+        replacing present: Plan? = nil,
         facts: LintFacts,
         dns: any DNSProviderFactory,
         notifiers: any NotifierFactory,
@@ -36,6 +37,9 @@ extension PlanOffer {
             reason: reason,
             dryRun: dryRun
         )
+        guard errors.isEmpty, let present else { return }
+        let known = Set(Lint.findings(in: present, facts: facts).filter { $0.severity == .note }.map(\.message))
+        knownNotes = findings.filter { known.contains($0.finding.message) }.map(\.description)
     }
 }
 

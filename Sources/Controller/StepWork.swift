@@ -126,7 +126,7 @@ struct StepWork: Sendable {
             severity: ends ? .resolved : .note,
             application: order.application,
             incident: nil,
-            title: order.isDrill ? "Drill: \(text)" : text,
+            title: order.isDrill ? "\(Notification.drillMark)\(text)" : text,
             details: [],
             at: ports.time.now.wall,
             drill: order.isDrill

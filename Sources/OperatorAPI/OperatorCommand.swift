@@ -18,7 +18,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case objectivesHistory(ApplicationID)
     case showPlan(application: ApplicationID, version: PlanVersion?)
     /// Applies the text of a plan, or only shows the changes.
-    case applyPlan(source: String, fileName: String, reason: String, dryRun: Bool)
+    /// - Parameter overrides: what the person accepts; `nil` for nothing.
+    case applyPlan(source: String, fileName: String, reason: String, dryRun: Bool, overrides: [PlanOverride]? = nil)
     case incidents(includeResolved: Bool)
     case incident(IncidentID)
     case acknowledge(IncidentID)
@@ -81,7 +82,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         case .incident(let id): (changes: false, names: [.incident(id)])
         case .execution(let id, _): (changes: false, names: [.execution(id)])
 
-        case .applyPlan(_, _, _, let dryRun): (changes: !dryRun, names: [])
+        case .applyPlan(_, _, _, let dryRun, _): (changes: !dryRun, names: [])
         case .move(let order): (changes: !order.dryRun, names: order.names)
 
         case .finishAction, .changeControllers: (changes: true, names: [])
@@ -204,6 +205,12 @@ package enum OperatorView: Hashable, Codable, Sendable {
         case .followUps(let view): view
         }
     }
+}
+
+/// What a person may accept for one plan.
+package enum PlanOverride: String, Hashable, Codable, Sendable, CaseIterable {
+    /// It makes the recovery worse while the application needs one.
+    case duringOutage = "during-outage"
 }
 
 /// A change of the controller set (safety contract, 3.1 rule 7).

@@ -27,16 +27,16 @@ extension Supply {
     /// The disks of these directories, each once.
     ///
     /// - Parameter directories: with what stops when their disk is full; the first of a disk gives it its name.
-    /// - Returns: those that are not large.
+    /// - Returns: those that can be read.
     package static func disks(of directories: [(path: String, use: String)]) -> [Supply] {
         var seen: Set<UInt64> = []
         return directories.compactMap { directory in
-            // A tenth of a large disk lasts for weeks.
-            guard let space = DiskSpace(at: directory.path), seen.insert(space.device).inserted, space.free < plenty
-            else { return nil }
+            guard let space = DiskSpace(at: directory.path), seen.insert(space.device).inserted else { return nil }
             return Supply(
                 subject: "the disk of \(directory.path)",
                 percentLeft: space.percentLeft,
+                // A tenth of a large disk lasts for weeks.
+                enough: space.free < plenty ? 10 : 0,
                 advice: "remove what nobody needs there, or make it larger; when it is full, \(directory.use)"
             )
         }

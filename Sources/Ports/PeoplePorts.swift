@@ -41,6 +41,8 @@ package protocol LinkMaker: Sendable {
 package protocol LinkDesk: Sendable {
     /// What to show; `nil` for an incident that is not known, or not yet.
     func linkedIncident(_ id: IncidentID, on channel: ChannelID) async -> LinkedIncident?
+    /// How it stands now, as a page would say it: the title, and the lines below. Nothing for an incident that is over.
+    func briefing(of id: IncidentID, on channel: ChannelID) async -> [String]
     /// Someone has pressed the button. The `name` is what they say of themselves; `nil` if nothing.
     func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) async
 }

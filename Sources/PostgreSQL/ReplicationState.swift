@@ -14,6 +14,8 @@ package enum ReplicationState: Hashable, Sendable {
         package var fork: LogPosition?
         /// How many standbys stream from it.
         package var standbys: Int
+        /// How many transactions have ever written to it.
+        package var transactions: Double?
         package var slots: [Slot]
     }
 
@@ -145,7 +147,16 @@ package enum ReplicationState: Hashable, Sendable {
         // The first eight digits of a segment's name (PostgreSQL 15, 70.2.4).
         let timeline = row.text("segment").flatMap { Int($0.prefix(8), radix: 16) }
         let fork = row.position("fork")
-        self = .primary(Primary(end: end, timeline: timeline, fork: fork, standbys: standbys, slots: slots))
+        self = .primary(
+            Primary(
+                end: end,
+                timeline: timeline,
+                fork: fork,
+                standbys: standbys,
+                transactions: row.number("transactions"),
+                slots: slots
+            )
+        )
     }
 
     private static let question = """
@@ -155,6 +166,7 @@ package enum ReplicationState: Hashable, Sendable {
             -- Replaying after a crash would move it, but a server that was restarted has received nothing.
             CASE WHEN NOT pg_is_in_recovery() AND pg_last_wal_receive_lsn() IS NOT NULL THEN pg_last_wal_replay_lsn() END AS fork,
             (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming') AS standbys,
+            CASE WHEN NOT pg_is_in_recovery() THEN txid_snapshot_xmax(txid_current_snapshot()) END AS transactions,
             greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS received,
             pg_last_wal_receive_lsn() IS NOT NULL AS asked,
             pg_last_wal_replay_lsn() AS replayed, \(SystemSettings.question),

@@ -116,7 +116,7 @@ package struct ServerState: Hashable, Sendable {
         try answer(to: "SELECT extract(epoch FROM pg_postmaster_start_time())", by: place, within: limit)
     }
 
-    private static func answer(
+    static func answer(
         to question: String,
         by place: String,
         within limit: Duration

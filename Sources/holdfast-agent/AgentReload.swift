@@ -21,6 +21,7 @@ actor AgentReload {
         let agent: Agent
         let client: AgentClient
         let hooks: LocalHookRunner
+        let status: StatusServer
     }
 
     /// What is in force.
@@ -125,12 +126,20 @@ actor AgentReload {
         }
     }
 
+    /// Lets checks say why a standby gets nothing from its source.
+    func keepStreamsKnown() async throws {
+        while true {
+            try await Task.sleep(for: .seconds(5))
+            await equipment.checks.lookAtStreams()
+        }
+    }
+
     /// Tells them what runs out on this host.
     func keepShortagesKnown() async throws {
         while true {
-            var watch = supplyWatch
-            shortages = Array(await equipment.supplies.shortages(watch: &watch).prefix(Self.mostDefects))
-            supplyWatch = watch
+            let supplies = await equipment.supplies.supplies()
+            parts.status.show(supplies)
+            shortages = Array(supplyWatch.shortages(of: supplies).prefix(Self.mostDefects))
             introduce()
             // A person may be about to make room.
             try await Task.sleep(for: .seconds(shortages.isEmpty ? 30 : 5))

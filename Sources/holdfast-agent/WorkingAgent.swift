@@ -67,7 +67,7 @@ struct WorkingAgent {
             logger: logger,
             hello: hello
         )
-        let status = StatusServer()
+        let status = StatusServer { tls.current.certificate?.notAfter }
         let manager = SystemdServiceManager()
         let agent = Agent(
             id: identity.id,
@@ -89,7 +89,7 @@ struct WorkingAgent {
         let reload = AgentReload(
             of: file,
             in: path,
-            AgentReload.Parts(identity: identity, agent: agent, client: client, hooks: hooks),
+            AgentReload.Parts(identity: identity, agent: agent, client: client, hooks: hooks, status: status),
             fences: fences,
             equipment: equipment,
             hello: hello,
@@ -105,6 +105,7 @@ struct WorkingAgent {
                     group.addTask { try await reload.keepDefectsKnown() }
                     group.addTask { try await reload.keepDatabasesKnown() }
                     group.addTask { try await reload.keepShortagesKnown() }
+                    group.addTask { try await reload.keepStreamsKnown() }
                     group.addTask {
                         try await status.run(address: page.host, port: page.port)
                     }

@@ -43,6 +43,12 @@ struct ControllerCheck {
             let address = try keys.address
             return [.address("listen", address, heldBy: running, requireFree: address.requireFree)]
         }
+        if keys.statusListen != nil {
+            await report.add { () throws(PortError) in
+                let address = try keys.statusAddress
+                return [.address("status_listen", address, heldBy: running, requireFree: address.requireFree)]
+            }
+        }
         if let links = keys.links {
             await report.add { () throws(PortError) in
                 _ = try keys.pageLinks

@@ -22,6 +22,8 @@ struct ControllerKeys: Codable {
     var deadMan: DeadManConfiguration?
     /// Gives pages links by which people acknowledge them.
     var links: LinksConfiguration?
+    /// Where monitoring systems ask.
+    var statusListen: String?
 
     struct DeadManConfiguration: Codable {
         var url: String
@@ -48,6 +50,7 @@ struct ControllerKeys: Codable {
     private enum CodingKeys: String, CodingKey {
         case region, listen, advertise, links
         case deadMan = "dead_man"
+        case statusListen = "status_listen"
         case effectWindow = "effect_window"
         case mostSimultaneousFailovers = "most_simultaneous_failovers"
     }
@@ -61,6 +64,10 @@ extension ControllerKeys {
             throw PortError(.rejected, "\(path):1: error: region is missing: \(fix)")
         }
         return region
+    }
+
+    var statusAddress: NetworkAddress {
+        get throws(PortError) { try NetworkAddress(statusListen ?? "127.0.0.1:7423", of: "status_listen") }
     }
 
     var pageLinks: PageLinks? {

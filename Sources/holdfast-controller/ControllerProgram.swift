@@ -45,6 +45,7 @@ struct ControllerProgram: AsyncParsableCommand {
     private func work(by file: ControllerKeys, at place: ControllerFile, _ logger: Logger) async throws {
         _ = try place.tls.controller(place.id, in: place.cluster)
         let (region, address) = (try file.ownRegion(in: config), try file.address)
+        let statusAddress = try file.statusAddress
         let tls = ReloadableTLS(try TLSContext(place.tls.mutualTLS))
         logger.warn(of: tls)
         let store = try ControllerStore.open(place, logger: logger)
@@ -82,6 +83,12 @@ struct ControllerProgram: AsyncParsableCommand {
         )
         logger.notice("listening", metadata: ["address": "\(address.host):\(server.port)"])
         let pages = try await serve(file.links, links, by: controller, logger)
+        let metrics = await serve(metricsOf: controller, at: statusAddress, logger) { metrics in
+            metrics.add(certificate: "controller", endingAt: tls.current.certificate?.notAfter)
+            metrics.add(certificate: "authority", endingAt: tls.current.authorities.map(\.notAfter).max())
+            metrics.add(certificate: "links", endingAt: pages?.tls?.current.certificate?.notAfter)
+            metrics.add(Supply.disks(of: [(place.dataDirectory.path, "this controller stops")]))
+        }
         try await untilStopped(
             run: { try await store.run { try await controller.run() } },
             stop: {
@@ -100,8 +107,24 @@ struct ControllerProgram: AsyncParsableCommand {
             logger: logger
         )
         await pages?.close()
+        await metrics?.close()
         await server.close()
         try await store.close()
+    }
+
+    /// A controller is needed without its metrics too, when another program has their port.
+    private func serve(
+        metricsOf controller: Controller,
+        at place: NetworkAddress,
+        _ logger: Logger,
+        own: @escaping @Sendable (inout Metrics) -> Void
+    ) async -> MetricsServer? {
+        do throws(PortError) {
+            return try await MetricsServer.listen(host: place.host, port: place.port, desk: controller, own: own)
+        } catch {
+            logger.warning("metrics are not served here", metadata: ["reason": "\(error)"])
+            return nil
+        }
     }
 
     /// The pages behind links. A controller is needed without them too, when their port or their certificate cannot be used.

@@ -99,6 +99,27 @@ struct PlanTests {
         #expect(run.output == "a: warning: b\nwould become version 4\n")
     }
 
+    @Test func applyPrintsOnlyTheNotesThatAreNewAndPassesOnItsOverride() async throws {
+        let findings = ["a: note: old", "a: note: new"]
+        let view = PlanChangeView(
+            application: "printapp",
+            version: 4,
+            isApplied: true,
+            findings: findings,
+            knownNotes: [findings[0]]
+        )
+        let controller = FakeController { _ in OperatorAnswer(.done, "applied", body: .planChange(view)) }
+        let run = try await Bench([controller]).runAsOperator([
+            "plan", "apply", Self.example, "--reason", "x", "--override", "during-outage",
+        ])
+        #expect(
+            run.output.hasPrefix("a: note: new\nunchanged notes: 1; to read them: holdfast plan check "),
+            "\(run.output)"
+        )
+        guard case .applyPlan(_, _, _, _, let overrides)? = controller.asked.first else { throw CancellationError() }
+        #expect(overrides == [.duringOutage])
+    }
+
     @Test func textsInFilesBesideThePlanAreSentWithIt() async throws {
         let controller = FakeController { _ in OperatorAnswer(.done, "applied") }
         let bench = try Bench([controller])
@@ -115,7 +136,7 @@ struct PlanTests {
         try bench.write(text + "\n", to: "outage.txt")
         let run = try await bench.runAsOperator(["plan", "apply", bench.path("plan.yaml"), "--reason", "first"])
         #expect(run.code == 0, "\(run.error)")
-        guard case .applyPlan(let source, _, _, _)? = controller.asked.first else {
+        guard case .applyPlan(let source, _, _, _, _)? = controller.asked.first else {
             Issue.record("nothing was applied")
             return
         }

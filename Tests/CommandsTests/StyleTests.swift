@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Testing
 
 @testable import Commands

@@ -22,6 +22,12 @@ struct ViewTests {
     static let cases = [
         Case("status", ["status"], OperatorAnswer(.done, "", body: .status(Samples.trouble))),
         Case("status-calm", ["status"], OperatorAnswer(.done, "", body: .status(Samples.calm))),
+        Case("status-briefed", ["status"], OperatorAnswer(.done, "", body: .status(Samples.briefed([Samples.held])))),
+        Case(
+            "status-several",
+            ["status"],
+            OperatorAnswer(.done, "", body: .status(Samples.briefed([Samples.well, Samples.held])))
+        ),
         Case("status-empty", ["status"], OperatorAnswer(.done, "", body: .status(Samples.status([])))),
         Case(
             "explain",

@@ -10,10 +10,10 @@ import Testing
 /// Rule S3: a call that nothing outside would refuse if it came late is made only while leadership was confirmed less
 /// than `effect_window` ago, 10 s.
 @Suite struct EffectWindowTests {
-    private static let page = PendingNotification(
+    private static let message = PendingNotification(
         notification: Notification(
             deduplicationKey: "k",
-            severity: .page,
+            severity: .note,
             application: nil,
             incident: nil,
             title: "test",
@@ -28,7 +28,7 @@ import Testing
         bench.memory.moveLeadership(to: "c2")
         try await bench.run {
             try await bench.wait(until: { await bench.controller.process != nil }, "c1 never starts")
-            let failure = await bench.controller.deliver(Self.page)
+            let failure = await bench.controller.deliver(Self.message)
             #expect(failure?.mayRetry == true)
             #expect(failure?.reason.contains("leadership was not confirmed") == true)
         }
@@ -40,10 +40,10 @@ import Testing
         let bench = ControllerBench(members: ["c1", "c2"], isDeaf: true)
         try await bench.run {
             try await bench.waitUntilItLeads()
-            #expect(await bench.controller.deliver(Self.page) == nil)
+            #expect(await bench.controller.deliver(Self.message) == nil)
             bench.memory.moveLeadership(to: "c2")
             bench.time.advance(by: .seconds(6))
-            #expect(await bench.controller.deliver(Self.page) != nil)
+            #expect(await bench.controller.deliver(Self.message) != nil)
             #expect(await bench.controller.term == nil, "it has stepped down")
         }
         #expect(bench.notifier.titles == ["test"])
@@ -55,9 +55,9 @@ import Testing
             try await bench.waitUntilItLeads()
             bench.time.advance(by: .seconds(6))
             bench.memory.fail(next: .campaign, with: .unavailable)
-            #expect(await bench.controller.deliver(Self.page) != nil)
+            #expect(await bench.controller.deliver(Self.message) != nil)
             #expect(bench.notifier.titles.isEmpty)
-            #expect(await bench.controller.deliver(Self.page) == nil)
+            #expect(await bench.controller.deliver(Self.message) == nil)
         }
         #expect(bench.notifier.titles == ["test"])
     }

@@ -14,9 +14,10 @@ import Testing
         return offer(reading).findings
     }
 
-    private func offer(_ reading: PlanReading, rota: String? = nil) -> PlanOffer {
+    private func offer(_ reading: PlanReading, replacing present: Plan? = nil, rota: String? = nil) -> PlanOffer {
         PlanOffer(
             reading,
+            replacing: present,
             facts: LintFacts(),
             dns: NoKeys(),
             notifiers: NoSecrets(),
@@ -62,6 +63,22 @@ import Testing
         )
         let told = offer(PlanReading(plan: plan, findings: [], places: PlanPlaces(fileName: "plan.yaml"))).findings
         #expect(told.contains { $0.contains("channels.ops") && $0.contains("/pager cannot be read") }, "\(told)")
+    }
+
+    @Test func onlyNotesThatThePlanInForceHasTooAreKnown() {
+        var plan = Plan(
+            application: "app",
+            regions: [PlannedRegion(id: "a", role: .active), PlannedRegion(id: "b", role: .standby)]
+        )
+        let (present, places) = (plan, PlanPlaces(fileName: "plan.yaml"))
+        let same = offer(PlanReading(plan: plan, findings: [], places: places), replacing: present)
+        #expect(
+            !same.knownNotes.isEmpty && same.knownNotes == same.findings.filter { $0.contains(": note: ") },
+            "\(same.findings)"
+        )
+        plan.fencing = .none
+        let changed = offer(PlanReading(plan: present, findings: [], places: places), replacing: plan)
+        #expect(changed.knownNotes.count < same.knownNotes.count, "\(changed.findings)")
     }
 
     @Test func aCalendarThatTheControllerCannotReadIsToldWithThePlan() async {

@@ -110,6 +110,43 @@ import Testing
         #expect(await !summary().contains(remedy))
     }
 
+    @Test func standbyFindsOutWhyItGetsNothing() async throws {
+        let source = try PostgresServer()
+        let server = try PostgresServer(following: source)
+        let runner = runner(["copy": server.place()])
+        func cause() async -> String? {
+            await runner.lookAtStreams()
+            let seen = await run("postgres.replication", ["database": "copy"], on: runner)
+            return seen.figure(.stopped) == 1 ? seen.summary : nil
+        }
+        func set(_ name: String, _ value: String) throws {
+            try server.execute("ALTER SYSTEM SET \(name) = '\(value)'", "SELECT pg_reload_conf()")
+        }
+        try set("primary_slot_name", "west")
+        #expect(await eventually { await cause()?.contains("its source lacks replication slot west") == true })
+        try set("primary_slot_name", "")
+        #expect(await eventually { await cause() == nil })
+        try set("primary_conninfo", "host=127.0.0.1 port=\(source.port) user=gone password=hush")
+        #expect(await eventually { await cause()?.contains("its source 127.0.0.1 cannot be used") == true })
+        #expect(await cause().map { $0.contains("\"gone\"") && !$0.contains("hush") } == true)
+        try set("primary_conninfo", "")
+        #expect(await eventually { await cause() == nil }, "it may take its log from an archive")
+    }
+
+    @Test func primaryCountsItsTransactionsAndTheTestsAmongThem() async throws {
+        let server = try PostgresServer(settings: ["autovacuum": "off"])
+        let runner = runner(["main": server.place()])
+        func counts() async throws -> SourceSamples.Counts {
+            try #require(SourceSamples.Counts(await run("postgres.replication", ["database": "main"], on: runner)))
+        }
+        let before = try await counts()
+        try server.execute("CREATE TABLE orders (id int)")
+        _ = await run("postgres", ["database": "main"], on: runner)
+        _ = await runner.describe("main", of: nil)
+        let after = try await counts()
+        #expect(after.all - before.all == 3 && after.testWrites - before.testWrites == 2)
+    }
+
     @Test func primaryReportsMissingStandbys() async throws {
         let source = try PostgresServer()
         try source.execute("SELECT pg_create_physical_replication_slot('west', true)")

@@ -17,7 +17,7 @@ import Testing
 
     private func shortages(of supplies: HostSupplies) async -> [String: String] {
         var watch = SupplyWatch()
-        let found = await supplies.shortages(watch: &watch)
+        let found = watch.shortages(of: await supplies.supplies())
         return Dictionary(found.map { ($0.subject, $0.text) }) { first, _ in first }
     }
 

@@ -25,9 +25,8 @@ package final class HostSupplies: Sendable {
         self.environment = environment
     }
 
-    /// - Parameter watch: what the last look has found.
-    /// - Returns: what people have to see to.
-    package func shortages(watch: inout SupplyWatch) async -> [Shortage] {
+    /// Looks at all of them.
+    package func supplies() async -> [Supply] {
         await withTaskGroup(of: Void.self) { group in
             // One that hangs must not hold up the others.
             for (name, database) in databases {
@@ -40,7 +39,7 @@ package final class HostSupplies: Sendable {
             (directories.runtime, "a restart of this agent can end the writes of its applications"),
         ]
         let disks = Supply.disks(of: servers.flatMap(\.directories) + own)
-        return watch.shortages(of: disks + servers.flatMap { [$0.connections].compactMap(\.self) + $0.slots })
+        return disks + servers.flatMap { [$0.connections].compactMap(\.self) + $0.slots }
     }
 
     private func look(at name: DatabaseName, _ database: DatabaseDefinition) {

@@ -17,7 +17,8 @@ extension LocalCheckRunner {
         return await look(check) { place throws(PostgresFailure) in
             try ServerState(trying: place, writes: writes, within: limit)
         } judge: { state, took in
-            self.judge(state, by: check, took)
+            self.databases.countTestWrite(state, of: check.database)
+            return self.judge(state, by: check, took)
         }
     }
 
@@ -29,7 +30,8 @@ extension LocalCheckRunner {
             try ReplicationState(of: place, within: limit)
         } judge: { state, took in
             switch state {
-            case .primary(let primary): primary.observation(took)
+            case .primary(let primary):
+                primary.observation(took, testWrites: self.databases.testWrites(of: check.database))
             case .standby(let standby): self.judge(standby, by: check, took)
             case .fenced(let fenced): fenced.observation(took)
             }
@@ -72,9 +74,10 @@ extension LocalCheckRunner {
     }
 
     private func judge(_ standby: ReplicationState.Standby, by check: AssignedCheck, _ took: Duration) -> Observation {
-        let name = DatabaseName(check.with["database"]?.scalarText ?? "")
+        let name = check.database
         let (lag, timeline) = databases.lag(of: standby, of: name, lookTook: took)
-        let position = standby.figures(timeline)
+        let stop = databases.stoppedStream(of: standby, named: name)
+        let position = standby.figures(timeline, isStopped: stop != nil)
         if let hindrance = standby.hindrance, lag == nil || !databases.mayPrepare(name) {
             let (outcome, mark): (Observation.Outcome, String) =
                 databases.mayPrepare(name) ? (.passed, "warning: ") : (.failed, "it cannot be promoted: ")
@@ -83,13 +86,15 @@ extension LocalCheckRunner {
             return Observation(outcome: outcome, summary: mark + hindrance, took: took, figures: figures)
         }
         guard let lag else {
-            let summary = "the standby cannot tell how far it is behind"
+            let summary = (["the standby cannot tell how far it is behind"] + [stop?.cause].compactMap(\.self)).joined(
+                separator: "; "
+            )
             return Observation(outcome: .notRun, summary: summary, took: took, figures: position)
         }
         let isTooOld = check.duration("fail_above").map { lag.behind > $0 } ?? false
         let isOld = check.duration("warn_above").map { lag.behind > $0 } ?? false
         let complaints =
-            [standby.hindrance, standby.complaintOfSource].compactMap { $0 }
+            [standby.hindrance, stop?.cause ?? standby.complaintOfSource].compactMap { $0 }
             + standby.slots.compactMap(\.complaintOfStandby)
             + (standby.mayBePromoted ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
         let warning = isOld || standby.receiver == nil || !complaints.isEmpty ? "warning: " : ""
@@ -110,6 +115,7 @@ extension LocalCheckRunner {
         }
         switch seen {
         case .success(let state):
+            databases.countTestWrite(state, of: name)
             description.reason = state.refusalOfWrites
             description.takesWrites = description.reason == nil
         case .failure(.failed(let failure)) where !failure.isOurs:
@@ -119,11 +125,16 @@ extension LocalCheckRunner {
         return description
     }
 
+    /// To be called every few seconds: the check `postgres.replication` tells what it has found.
+    package func lookAtStreams() async { await databases.lookAtStreams() }
+
     /// Customers do not wait longer either.
     private static let longestWrite = Duration.seconds(5)
 }
 
 extension AssignedCheck {
+    fileprivate var database: DatabaseName { DatabaseName(with["database"]?.scalarText ?? "") }
+
     fileprivate func duration(_ name: String) -> Duration? { with[name]?.scalarText.flatMap { Duration(text: $0) } }
 }
 
@@ -219,7 +230,7 @@ extension ReplicationState.Slot {
 }
 
 extension ReplicationState.Primary {
-    fileprivate func observation(_ took: Duration) -> Observation {
+    fileprivate func observation(_ took: Duration, testWrites: Int) -> Observation {
         let complaints = slots.compactMap(\.complaint)
         let place = timeline.map { " on timeline \($0)" } ?? ""
         let summary = "primary\(place) at \(end), \(standbys) standbys stream"
@@ -229,16 +240,18 @@ extension ReplicationState.Primary {
             outcome: .passed,
             summary: (complaints.isEmpty ? "" : "warning: ") + ([summary] + complaints + note).joined(separator: "; "),
             took: took,
-            figures: figures(idleSlots: complaints.count)
+            figures: figures(idleSlots: complaints.count, testWrites: testWrites)
         )
     }
 
-    private func figures(idleSlots: Int) -> [String: Double] {
+    private func figures(idleSlots: Int, testWrites: Int) -> [String: Double] {
         var figures = ["standbys": Double(standbys), "idle_slots": Double(idleSlots)]
         figures["retained_bytes"] = Double(slots.map(\.retainedBytes).max() ?? 0)
         figures[ReplicationFigure.end.rawValue] = Double(end.bytes)
         figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
         figures[ReplicationFigure.fork.rawValue] = fork.map { Double($0.bytes) }
+        figures[ReplicationFigure.transactions.rawValue] = transactions
+        figures[ReplicationFigure.testWrites.rawValue] = Double(testWrites)
         return figures
     }
 }
@@ -267,8 +280,8 @@ extension ReplicationState.Fenced {
 
 extension ReplicationState.Standby {
     /// Its position in the log of its source, so that others can tell what it lacks.
-    fileprivate func figures(_ timeline: Int?) -> [String: Double] {
-        var figures: [String: Double] = [:]
+    fileprivate func figures(_ timeline: Int?, isStopped: Bool) -> [String: Double] {
+        var figures = isStopped ? [ReplicationFigure.stopped.rawValue: 1.0] : [:]
         figures[ReplicationFigure.received.rawValue] = received.map { Double($0.bytes) }
         figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
         return figures

@@ -7,9 +7,11 @@ import Ports
 struct StatusPage {
     typealias Answer = WebServer.Reply
 
-    let status: AgentStatus?
+    var status: AgentStatus?
     /// When the status was set; `nil` before the first time.
-    let shownAt: Instant?
+    var shownAt: Instant?
+    var supplies: [Supply] = []
+    var certificateEnd: Timestamp?
 
     func answer(to target: String, at now: Instant) -> Answer {
         let (path, query) = Self.split(target)
@@ -53,8 +55,16 @@ struct StatusPage {
     }
 
     private func metrics(at now: Instant) -> Answer {
-        let type = "text/plain; version=0.0.4; charset=utf-8"
-        return Answer(status: 200, contentType: type, body: StatusMetrics(status, shownAt, at: now).text)
+        var metrics = Metrics()
+        for guardian in status?.guardians ?? [] { guardian.measure(in: &metrics, at: now) }
+        metrics.gauge(
+            "agent_status_age_seconds",
+            "How long ago the agent's loop ran.",
+            seconds: shownAt.map { now - $0 }
+        )
+        metrics.add(supplies)
+        metrics.add(certificate: "agent", endingAt: certificateEnd)
+        return Answer(status: 200, contentType: Metrics.contentType, body: metrics.text)
     }
 
     private static func split(_ target: String) -> (path: [String], query: [String: String]) {
@@ -77,6 +87,31 @@ extension GuardianStatus {
 
     /// `nil` without a live lease.
     func leaseRemaining(at now: Instant) -> Duration? { leaseEnd.flatMap { now < $0 ? $0 - now : nil } }
+
+    fileprivate func measure(in metrics: inout Metrics, at now: Instant) {
+        let labels: Metrics.Labels = ["application": application.rawValue]
+        metrics.gauge(
+            "agent_active",
+            "1 while the application is active here under a live lease.",
+            labels,
+            is: isActive(at: now)
+        )
+        metrics.gauge("agent_fenced", "1 while writes are impossible.", labels, is: isFenced)
+        metrics.gauge(
+            "agent_lease_remaining_seconds",
+            "What is left of the write lease.",
+            labels,
+            seconds: leaseRemaining(at: now) ?? .zero
+        )
+        metrics.gauge("agent_lease_margin", "Live grants beyond a majority.", labels, Double(margin))
+        metrics.gauge(
+            "agent_fence_found_open",
+            "How often this process found its closed fence open.",
+            labels,
+            Double(timesFoundOpen)
+        )
+        metrics.gauge("agent_epoch", "The highest epoch ever seen.", labels, Double(epoch.rawValue))
+    }
 }
 
 /// The answer to `/lease`, in the form of its JSON.
@@ -126,56 +161,6 @@ struct LeaseDetails: Encodable {
                 margin: guardian.margin,
                 timesFoundOpen: guardian.timesFoundOpen
             )
-        }
-    }
-}
-
-/// The answer to `/metrics`, in the text format of Prometheus
-/// (https://prometheus.io/docs/instrumenting/exposition_formats/).
-struct StatusMetrics {
-    private let guardians: [GuardianStatus]
-    private let age: Duration?
-    private let now: Instant
-
-    init(_ status: AgentStatus?, _ shownAt: Instant?, at now: Instant) {
-        guardians = status?.guardians ?? []
-        age = shownAt.map { now - $0 }
-        self.now = now
-    }
-
-    var text: String {
-        var text = ""
-        add(to: &text, "holdfast_agent_active", "1 while the application is active here under a live lease.") {
-            $0.isActive(at: now) ? 1 : 0
-        }
-        add(to: &text, "holdfast_agent_fenced", "1 while writes are impossible.") { $0.isFenced ? 1 : 0 }
-        add(to: &text, "holdfast_agent_lease_remaining_seconds", "What is left of the write lease.") {
-            ($0.leaseRemaining(at: now) ?? .zero) / .seconds(1)
-        }
-        add(to: &text, "holdfast_agent_lease_margin", "Live grants beyond a majority.") { Double($0.margin) }
-        add(to: &text, "holdfast_agent_fence_found_open", "How often this process found its closed fence open.") {
-            Double($0.timesFoundOpen)
-        }
-        add(to: &text, "holdfast_agent_epoch", "The highest epoch ever seen.") { Double($0.epoch.rawValue) }
-        if let age {
-            let name = "holdfast_agent_status_age_seconds"
-            text +=
-                "# HELP \(name) How long ago the agent's loop ran.\n# TYPE \(name) gauge\n\(name) \(age / .seconds(1))\n"
-        }
-        return text
-    }
-
-    private func add(
-        to text: inout String,
-        _ name: String,
-        _ help: String,
-        _ value: (GuardianStatus) -> Double
-    ) {
-        guard !guardians.isEmpty else { return }
-        text += "# HELP \(name) \(help)\n# TYPE \(name) gauge\n"
-        for guardian in guardians {
-            // Names are well formed, so the label needs no escapes.
-            text += "\(name){application=\"\(guardian.application)\"} \(value(guardian))\n"
         }
     }
 }

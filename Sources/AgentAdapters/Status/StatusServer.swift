@@ -9,20 +9,21 @@ import Synchronization
 ///
 /// An answer only reads the last status, on the event loop, so it never disturbs the agent's own work.
 package final class StatusServer: StatusBoard {
-    private struct Shown {
-        var status: AgentStatus?
-        var at: Instant?
-    }
-
-    private let shown = Mutex(Shown())
+    private let page = Mutex(StatusPage())
+    private let certificateEnd: @Sendable () -> Timestamp?
     private let clock = SystemTime()
 
-    package init() {}
+    /// - Parameter certificateEnd: when the agent's present certificate ends.
+    package init(certificateEnd: @escaping @Sendable () -> Timestamp? = { nil }) {
+        self.certificateEnd = certificateEnd
+    }
 
     package func show(_ status: AgentStatus) {
         let now = clock.instant
-        shown.withLock { $0 = Shown(status: status, at: now) }
+        page.withLock { ($0.status, $0.shownAt) = (status, now) }
     }
+
+    package func show(_ supplies: [Supply]) { page.withLock { $0.supplies = supplies } }
 
     /// Serves until the task is cancelled.
     ///
@@ -55,8 +56,9 @@ package final class StatusServer: StatusBoard {
         guard ["GET", "HEAD"].contains(request.method) else {
             return StatusPage.Answer(status: 405, headers: ["allow": "GET, HEAD"], body: "only GET and HEAD\n")
         }
-        let shown = shown.withLock { $0 }
-        return StatusPage(status: shown.status, shownAt: shown.at).answer(to: request.target, at: clock.instant)
+        var page = page.withLock { $0 }
+        page.certificateEnd = certificateEnd()
+        return page.answer(to: request.target, at: clock.instant)
     }
 
     /// Health checks come from a few places and need few connections.

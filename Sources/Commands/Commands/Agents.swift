@@ -146,10 +146,10 @@ private enum AgentText {
         let idle = agent.checks.filter { $0.status == .unknown && $0.latest.outcome == .notRun }.map { check in
             place(of: check, on: agent) + StyledText("not run", .warning) + StyledText(": \(check.latest.summary)")
         }
-        let warnings = agent.checks.filter { $0.status != .down && $0.latest.summary.hasPrefix("warning: ") }.map {
-            check in
-            place(of: check, on: agent) + StyledText("warning", .warning)
-                + StyledText(String(check.latest.summary.dropFirst("warning".count)))
+        let warnings = agent.checks.filter { $0.status != .down }.compactMap { check in
+            check.latest.warningText.map {
+                place(of: check, on: agent) + StyledText("warning", .warning) + StyledText(": \($0)")
+            }
         }
         return defects + down + idle + warnings
     }

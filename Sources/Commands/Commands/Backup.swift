@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 import Ports
 
 /// `holdfast backup`: groups its commands; without one it takes a backup.

@@ -171,13 +171,8 @@ enum IncidentText {
 
     private static func subject(of incident: IncidentView) -> String? {
         if let application = incident.application { return application.rawValue }
-        let names = incident.applications.map(\.rawValue)
-        if names.count > mostNames { return "\(names.count) applications" }
-        return names.isEmpty ? nil : names.joined(separator: ", ")
+        return incident.applications.isEmpty ? nil : incident.applications.names
     }
-
-    /// More than these make no table that people can read; the timeline names all.
-    private static let mostNames = 3
 
     private static func state(of incident: IncidentView) -> StyledText {
         if incident.resolvedAt != nil { return StyledText("resolved", .good) }

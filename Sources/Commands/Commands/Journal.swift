@@ -1,5 +1,6 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 import Ports
 
 /// `holdfast journal`.

@@ -177,7 +177,13 @@ private struct PlanCheckCommand: RunnableCommand {
         guard live, !findings.hasErrors else {
             return try findings.report(on: file, to: environment, as: output.output)
         }
-        let order = OperatorCommand.applyPlan(source: findings.source, fileName: file, reason: "check", dryRun: true)
+        let order = OperatorCommand.applyPlan(
+            source: findings.source,
+            fileName: file,
+            reason: "check",
+            dryRun: true,
+            overrides: PlanOverride.allCases
+        )
         let answer = try await connection.cluster(in: environment).send(order)
         guard case .planChange(let change) = answer.body else { throw .otherVersion }
         try output.show(change, in: environment, as: change.findings.map { StyledText($0) })
@@ -210,6 +216,8 @@ private struct PlanApplyCommand: RunnableCommand {
     @Argument(help: "The plan's file (YAML).") var file: String
     @OptionGroup var reason: ReasonOptions
     @Flag(help: "Show what would happen, and change nothing.") var dryRun = false
+    @Option(name: .customLong("override"), help: "Apply it during an outage, though it makes the recovery worse.")
+    var overrides: [PlanOverride] = []
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
@@ -222,11 +230,19 @@ private struct PlanApplyCommand: RunnableCommand {
             source: findings.source,
             fileName: file,
             reason: reason.reason,
-            dryRun: dryRun
+            dryRun: dryRun,
+            overrides: overrides.isEmpty ? nil : overrides
         )
         let answer = try await connection.cluster(in: environment).send(order)
         if output.output == .text, case .planChange(let change) = answer.body {
-            environment.print(change.findings.map { StyledText($0) })
+            let known = Set(change.knownNotes ?? [])
+            let rest = StyledText(
+                "unchanged notes: \(known.count); to read them: holdfast plan check \(ShellText.word(file)) --live",
+                .faint
+            )
+            environment.print(
+                change.findings.filter { !known.contains($0) }.map { StyledText($0) } + (known.isEmpty ? [] : [rest])
+            )
         }
         try output.confirm(answer, in: environment)
     }

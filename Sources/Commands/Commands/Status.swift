@@ -6,10 +6,11 @@ import OperatorAPI
 struct StatusCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Shows the leader, the applications with their regions, and what is open.",
+        abstract: "Shows whether customers can use the applications, what is wrong, and what to type.",
         discussion: """
-            Start here. An arrow in the column VERDICT announces the next verdict, held: shows why a failover does \
-            not start. It ends with exit code 4 if there is no leader.
+            Start here. The first words say whether customers can use the applications, and the last line is the \
+            command to type next. Between them are the leader, the regions, and what is open. An arrow in the column \
+            VERDICT announces the next verdict. It ends with exit code 4 if there is no leader.
             """
     )
 
@@ -33,7 +34,7 @@ struct StatusCommand: RunnableCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
         if watch { return try await StatusWatch(cluster, in: environment).run() }
-        var (view, failure) = try await cluster.answerAndFailure(to: .status)
+        var (view, failure) = try await answer(of: cluster, in: environment)
         if let application {
             let known = view.applications.map(\.application)
             view.applications.removeAll { $0.application != application }
@@ -42,22 +43,37 @@ struct StatusCommand: RunnableCommand {
         try output.show(view, in: environment, as: StatusText.lines(view))
         if let failure { throw failure }
     }
+
+    /// Without controllers nothing pages, and the fences close by themselves.
+    private func answer(
+        of cluster: Cluster,
+        in environment: CommandEnvironment
+    ) async throws(CommandFailure) -> (view: StatusView, failure: CommandFailure?) {
+        do throws(CommandFailure) {
+            return try await cluster.answerAndFailure(to: .status)
+        } catch {
+            guard error.outcome == .noQuorumOrLeader, output.output == .text else { throw error }
+            environment.print(BriefingText.withoutControllers(about: application))
+            throw error
+        }
+    }
 }
 
 /// The state of the cluster as lines; the same for `status` and for its screen.
 enum StatusText {
     static func lines(_ view: StatusView) -> [StyledText] {
         let times = TimeText(now: view.at)
-        var blocks = [heading(view, times)]
+        let briefing = BriefingText(view)
+        var blocks = briefing.beginning + [heading(view, times)]
         if view.controllers.count > 1 { blocks.append(controllers(view.controllers)) }
-        blocks += view.applications.map { application($0, times) }
+        blocks += view.applications.map { application($0, times).filter { !briefing.says($0) } }
         if view.applications.isEmpty, view.leader != nil {
             blocks.append([StyledText("no plan is applied; next: holdfast plan apply FILE --reason WHY", .faint)])
         }
         if !view.questions.isEmpty { blocks.append(questions(view.questions, times)) }
         if !view.openExecutions.isEmpty { blocks.append(executions(view.openExecutions)) }
         if !view.openIncidents.isEmpty { blocks.append(incidents(view.openIncidents, times)) }
-        return Array(blocks.joined(separator: [StyledText()]))
+        return Array((blocks + briefing.ending).joined(separator: [StyledText()]))
     }
 
     private static func heading(_ view: StatusView, _ times: TimeText) -> [StyledText] {

@@ -105,7 +105,7 @@ struct StatusScreen: Hashable, Sendable {
 
     private func isCalm(_ application: ApplicationView) -> Bool {
         application.isActivated && application.openProposal == nil && application.freeze == nil
-            && application.heldBy.isEmpty
+            && application.heldBy.isEmpty && application.briefing?.need ?? .nothing == .nothing
             && application.regions.allSatisfy { region in
                 let isWriting = region.region != application.activeRegion || region.guardiansFenced == 0
                 return region.verdict == .healthy && region.suspected == nil && isWriting

@@ -1,7 +1,9 @@
 import ArgumentParser
 import Domain
+import OperatorAPI
 
 // The nouns as arguments.
+extension PlanOverride: ExpressibleByArgument {}
 extension RegionID: ExpressibleByArgument {}
 extension ApplicationID: ExpressibleByArgument {}
 extension AgentID: ExpressibleByArgument {}

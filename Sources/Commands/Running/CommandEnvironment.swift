@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Ports
 
 /// Everything outside that commands use.

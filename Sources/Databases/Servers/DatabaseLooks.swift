@@ -11,6 +11,8 @@ package final class DatabaseLooks: Sendable {
     private let environment: [String: String]
     private let clock = SystemTime()
     private let samples = Mutex<[DatabaseName: SourceSamples]>([:])
+    private let stops = Mutex<[DatabaseName: StoppedStream]>([:])
+    private let testWrites = Mutex<[DatabaseName: Int]>([:])
 
     package init(_ definitions: [DatabaseName: DatabaseDefinition], environment: [String: String]) {
         self.definitions = definitions
@@ -35,6 +37,29 @@ package final class DatabaseLooks: Sendable {
         }
     }
 
+    /// Finds out why standbys get nothing from their sources. That may take longer than a check can wait.
+    package func lookAtStreams() async {
+        // From another host the way to a source is another one, and so are its rules for logins.
+        for (name, definition) in definitions where definition.server != nil || isLocal(name) == true {
+            let found = await look(at: name) { place throws(PostgresFailure) in
+                StoppedStream(at: place, within: .seconds(3))
+            }
+            stops.withLock { $0[name] = try? found.get() }
+        }
+    }
+
+    /// What ``lookAtStreams()`` has found, if it is still so.
+    package func stoppedStream(of standby: ReplicationState.Standby, named name: DatabaseName) -> StoppedStream? {
+        standby.isQuiet ? stops.withLock { $0[name] } : nil
+    }
+
+    /// Counts the write of a look, which is no customer's.
+    package func countTestWrite(_ state: ServerState, of name: DatabaseName) {
+        if state.writing != nil { testWrites.withLock { $0[name, default: 0] += 1 } }
+    }
+
+    package func testWrites(of name: DatabaseName) -> Int { testWrites.withLock { $0[name, default: 0] } }
+
     /// The instance of RDS that the check looks at, where agents cannot log in to it.
     package func instanceWithoutLogin(_ check: AssignedCheck) -> DatabaseDefinition.RDS? {
         let definition = check.with["database"]?.scalarText.flatMap { definitions[DatabaseName($0)] }
@@ -45,8 +70,13 @@ package final class DatabaseLooks: Sendable {
     /// Agents of other hosts leave that to it.
     package func mayPrepare(_ name: DatabaseName) -> Bool {
         guard let definition = definitions[name], definition.server == nil else { return true }
-        let text = try? definition.place.connectionString(of: name, in: environment)
-        return text.flatMap { try? ConnectionString($0) }?.isLocal == false
+        return isLocal(name) == false
+    }
+
+    /// Whether its connection string leads to this host; `nil` where it has none.
+    private func isLocal(_ name: DatabaseName) -> Bool? {
+        let text = try? definitions[name]?.place.connectionString(of: name, in: environment)
+        return text.flatMap { try? ConnectionString($0) }?.isLocal
     }
 
     /// How far the standby may be behind its source at worst, `nil` where that is unknown; and its timeline.

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 // Words and commands that pages, refusals and views have in common.
 extension ApplicationState {
@@ -47,15 +48,10 @@ extension ApplicationState {
 
 extension ExecutionHeader {
     /// The first line of a message about it.
-    func headline(_ text: String) -> String { movingDrill == nil ? text : "Drill: \(text)" }
+    func headline(_ text: String) -> String { movingDrill == nil ? text : "\(Notification.drillMark)\(text)" }
 }
 
 extension [ApplicationID] {
-    /// A line about these applications: their names, or how many they are where names would hide the rest.
-    func headline(_ what: String) -> String {
-        let names = count > Self.mostNames ? "\(count) applications" : map(\.rawValue).joined(separator: ", ")
-        return "\(names): \(what)"
-    }
-
-    private static var mostNames: Int { 3 }
+    /// A line about these applications.
+    func headline(_ what: String) -> String { "\(names): \(what)" }
 }

@@ -10,7 +10,7 @@ extension ClusterState {
         case .controllers(let event): apply(event, at: time)
         case .agent(let event): apply(event)
         case .plan(let event): apply(event, at: time)
-        case .freeze(let event): apply(event)
+        case .freeze(let event): apply(event, at: time)
         case .failover(let event): apply(event, at: time)
         case .execution(let event): apply(event, at: time)
         case .question(let event): apply(event, at: time)
@@ -40,10 +40,10 @@ extension ClusterState {
         }
     }
 
-    private mutating func apply(_ event: FreezeEvent) {
+    private mutating func apply(_ event: FreezeEvent, at time: Timestamp) {
         switch event {
         case .frozen(let application, let by, let reason, let until):
-            set(Freeze(by: by, reason: reason, until: until), of: application)
+            set(Freeze(by: by, reason: reason, since: time, until: until), of: application)
         case .unfrozen(let application, _, _): set(nil, of: application)
         }
     }

@@ -140,6 +140,7 @@ package struct EnrolledAgent: Hashable, Sendable {
 package struct Freeze: Hashable, Sendable {
     package var by: OperatorName
     package var reason: String
+    package var since: Timestamp
     package var until: Timestamp?
 
     func isInForce(at now: Timestamp) -> Bool { until.map { $0 > now } ?? true }

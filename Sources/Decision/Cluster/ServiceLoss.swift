@@ -1,4 +1,5 @@
 import Domain
+import Runbook
 
 /// Whether customers have an application, as far as the journal tells.
 private enum Service {
@@ -70,15 +71,34 @@ extension ClusterState {
 
     /// The last move of an application, if it ended before it activated the application, and nothing else is under way.
     func unfinishedMove(of state: ApplicationState) -> ExecutionHeader? {
-        let (application, assignment) = (state.plan.application, state.assignment)
-        guard !assignment.isActivated, !state.isHeld, state.openProposal == nil,
-            openRecovery(of: application) == nil
+        guard !state.assignment.isActivated, !state.isHeld, state.openProposal == nil,
+            openRecovery(of: state.plan.application) == nil
         else { return nil }
-        return executions.values.map(\.state).filter {
-            let header = $0.header
-            return header.application == application && header.epoch == assignment.epoch
+        return presentMove(of: state)?.state.header
+    }
+
+    /// The last move of an application to where it is active, whether it has ended or not.
+    func presentMove(of state: ApplicationState) -> Execution? {
+        executions.values.filter {
+            let header = $0.state.header
+            return header.application == state.plan.application && header.epoch == state.assignment.epoch
                 && header.isMove
-        }.max { ($0.startedAt?.milliseconds ?? 0) < ($1.startedAt?.milliseconds ?? 0) }?.header
+        }.max { ($0.state.startedAt?.milliseconds ?? 0) < ($1.state.startedAt?.milliseconds ?? 0) }
+    }
+}
+
+extension Incident {
+    // Journals are read by these words: they must not change.
+    static func note(ofMoving application: ApplicationID, to target: RegionID, _ cost: String) -> String {
+        "\(application) moves to \(target), and \(cost)"
+    }
+
+    /// What was said of the loss when a move began.
+    func loss(ofMoving application: ApplicationID, to target: RegionID) -> String? {
+        let words = Self.note(ofMoving: application, to: target, "")
+        return timeline.reversed().lazy.filter { $0.by == nil }
+            .compactMap { entry in entry.text.firstRange(of: ": \(words)").map { String(entry.text[$0.upperBound...]) }
+            }.first
     }
 }
 

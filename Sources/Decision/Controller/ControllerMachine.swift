@@ -148,9 +148,16 @@ extension ControllerMachine {
     package var isLeader: Bool { rooms.isLeader }
     package var isHandedOver: Bool { rooms.watch.isHandedOver }
     package var needed: [String] { rooms.watch.needed }
+    package var measures: Metrics { rooms.measures }
+    package static var measuresBeforeStart: Metrics { Metrics(isConfirmed: false, isLeader: false) }
+    package var leadsForCertain: Bool { rooms.isLeader && rooms.isConfirmed }
 
     package func missingToBeReady(at now: Moment) -> [String] { rooms.watch.missingToBeReady(at: now) }
     package func lintFacts(for application: ApplicationID?) -> LintFacts { rooms.watch.lintFacts(for: application) }
+    package func briefed(_ pending: PendingNotification) -> Notification { rooms.briefed(pending) }
+    package func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [String] {
+        rooms.briefingBehindLink(to: id, on: channel)
+    }
     package func reader(of channel: ChannelID) -> OperatorName? { rooms.people.reader(of: channel) }
     package func linkedIncident(_ id: IncidentID, on channel: ChannelID, at now: Timestamp) -> LinkedIncident? {
         rooms.people.linkedIncident(id, on: channel, at: now)

@@ -7,6 +7,9 @@ package struct PlanOffer: Hashable, Sendable {
     package var plan: Plan?
     /// One line each, with file, line and fix.
     package var findings: [String]
+    /// The notes among them that the plan in force has too.
+    package var knownNotes: [String] = []
+    package var overrides: [PlanOverride] = []
     package var source: String
     package var reason: String
     package var dryRun: Bool
@@ -29,14 +32,18 @@ extension Operators {
         guard isLeader else { return pointToLeader(request) }
         let state = cluster.applications[plan.application]
         if let state, let refusal = refusal(of: plan, replacing: state) { return answer(request, .refused, refusal) }
+        if let state, !offer.overrides.contains(.duringOutage), let refusal = refusal(of: plan, duringOutageOf: state) {
+            return answer(request, .refused, refusal)
+        }
         let version = state?.planVersion.next ?? 1
         let view = PlanChangeView(
             application: plan.application,
             version: version,
             isApplied: !offer.dryRun,
-            findings: offer.findings
+            findings: offer.findings,
+            knownNotes: offer.knownNotes
         )
-        let warnings = state.map { [$0.removals(by: plan), lossOfEvidence(by: $0)] } ?? []
+        let warnings = state.map { [$0.changes(by: plan), $0.removals(by: plan), lossOfEvidence(by: $0)] } ?? []
         let warning = warnings.compactMap { $0.map { "; \($0)" } }.joined()
         guard !offer.dryRun else {
             return answer(request, .done, "would become version \(version)\(warning)", body: .planChange(view))
@@ -90,6 +97,18 @@ extension Operators {
         return nil
     }
 
+    /// At night an old copy of the file is easily taken for the present one.
+    private func refusal(of plan: Plan, duringOutageOf state: ApplicationState) -> String? {
+        let verdict = watch.assessment(of: state.assignment.region, for: plan.application)?.verdict
+        let isOutage = state.lossSince != nil || verdict.map { $0 != .healthy } ?? false
+        let harms = state.plan.harms(by: plan)
+        guard isOutage, !harms.isEmpty else { return nil }
+        return """
+            \(plan.application) is in trouble, and this plan makes its recovery worse: it \(harms.joined(separator: ", ")). \
+            holdfast plan show \(plan.application) prints the plan in force; to apply this one all the same, add --override \(PlanOverride.duringOutage.rawValue)
+            """
+    }
+
     private mutating func apply(_ plan: Plan, _ version: PlanVersion, _ offer: PlanOffer, by name: OperatorName) {
         let before = cluster.applications[plan.application]
         let oldChannels = people.channels(for: nil).map(\.id)
@@ -102,45 +121,5 @@ extension Operators {
         tell(watch: .planApplied(plan))
         tell(people: .planApplied(channelsBefore: oldChannels))
         if let before { tell(recovery: .planReplaced(before, by: plan)) }
-    }
-}
-
-// Two people may have the plan's file, and one of them an older copy: the person who applies a plan hears what it takes away.
-extension ApplicationState {
-    /// What the plan in force has and the new one lacks, in words; `nil` if there is nothing.
-    func removals(by new: Plan) -> String? {
-        let kept = Set(new.parts(withStepsOf: new))
-        let gone = plan.parts(withStepsOf: new).filter { !kept.contains($0) }
-        guard !gone.isEmpty else { return nil }
-        let more = gone.count > Self.mostNamed ? ", and \(gone.count - Self.mostNamed) more" : ""
-        let names = gone.prefix(Self.mostNamed).joined(separator: ", ")
-        return "it removes from version \(planVersion), which \(author) applied: \(names)\(more)"
-    }
-
-    private static let mostNamed = 20
-}
-
-extension Plan {
-    /// All that has a name in it. Steps count only in scenarios that the other plan has too: one that is gone is said once.
-    fileprivate func parts(withStepsOf other: Plan) -> [String] {
-        let steps = scenarios.filter { other.scenario($0.id) != nil }.flatMap { scenario in
-            scenario.runbook.map { "step \($0.id) of \(scenario.id)" }
-        }
-        let kinds: [[String]] = [
-            objectives.rpo == nil ? [] : ["the rpo"],
-            objectives.rto == nil ? [] : ["the rto"],
-            regions.map { "region \($0.id)" },
-            checks.map { "check \($0.id)" },
-            dns.flatMap(\.records).map { "record \($0.name) \($0.type.rawValue)" },
-            scenarios.map { "scenario \($0.id)" },
-            steps,
-            drills.map { "drill \($0.id)" },
-            communications.channels.map { "channel \($0.id)" },
-            communications.contacts.map { "contact \($0.id)" },
-            communications.announcements.map { "announcement on \($0.channel)" },
-            communications.onCall == nil ? [] : ["on_call"],
-            communications.escalation.isEmpty ? [] : ["escalation"],
-        ]
-        return kinds.flatMap { $0 }
     }
 }

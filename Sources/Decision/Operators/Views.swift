@@ -142,7 +142,8 @@ extension Operators {
             lastMove: lastMove(of: state),
             onCall: shownOnCall(state),
             acknowledgementsUnknown: people.acknowledgements.failures(on: state.plan.communications.channels),
-            fencedBy: latestFence(of: state)
+            fencedBy: latestFence(of: state),
+            briefing: Briefer(of: state, by: recovery).briefing
         )
     }
 
@@ -161,21 +162,17 @@ extension Operators {
     }
 
     private func lastMove(of state: ApplicationState) -> LastMoveView? {
-        let (application, assignment) = (state.plan.application, state.assignment)
-        guard assignment.isActivated else { return nil }
-        return cluster.executions.values.lazy.map(\.state).filter {
-            $0.header.application == application && $0.header.epoch == assignment.epoch && $0.header.isMove
-        }.compactMap { move in
-            guard case .ended(let outcome, _) = move.phase, let end = move.endedAt else { return nil }
-            let header = move.header
-            return LastMoveView(
-                execution: header.id,
-                source: header.source,
-                kind: header.kind,
-                outcome: outcome,
-                endedAt: end
-            )
-        }.max { $0.endedAt < $1.endedAt }
+        guard state.assignment.isActivated, let move = cluster.presentMove(of: state)?.state,
+            case .ended(let outcome, _) = move.phase, let end = move.endedAt
+        else { return nil }
+        let header = move.header
+        return LastMoveView(
+            execution: header.id,
+            source: header.source,
+            kind: header.kind,
+            outcome: outcome,
+            endedAt: end
+        )
     }
 
     private var applications: [ApplicationState] {

@@ -45,8 +45,8 @@ extension People {
             guard case .check(let check, let application) = subject else { continue }
             raiseOnce(subject, "\(application): the check \(check) cannot be run", details: agents)
         }
-        let warnings = lastingWarnings(at: now.instant)
-        for (subject, agents) in warnings.inOrder {
+        let stopped = pageAboutStoppedStandbys()
+        for (subject, agents) in lastingWarnings(at: now.instant).inOrder where !stopped.contains(subject) {
             guard case .check(let check, let application) = subject else { continue }
             raiseOnce(subject, "\(application): the check \(check) warns", details: agents)
         }
@@ -62,13 +62,39 @@ extension People {
             raiseOnce(subject, "\(application): the check \(check) is down in the active region", details: agents)
         }
         for incident in cluster.openIncidents
-        where idle[incident.subject] == nil && backups[incident.subject] == nil {
+        where idle[incident.subject] == nil && backups[incident.subject] == nil && !stopped.contains(incident.subject) {
             guard case .check(let check, let application) = incident.subject,
                 !isWarning(check, of: application),
                 isKnown(check, of: application), !hasUncountedFailure(check, of: application, at: now.instant)
             else { continue }
             settle(incident.subject, "the check has recovered, or is no longer needed")
         }
+    }
+
+    /// The loss grows from then on, and may take long to exceed the objective.
+    ///
+    /// - Returns: the checks that see a standby stopped, for however short a time.
+    private mutating func pageAboutStoppedStandbys() -> Set<IncidentSubject> {
+        let applications = watch.agents.all(where: \.isTroubled).flatMap(\.stoppedSince.keys).map(\.application)
+        var subjects: Set<IncidentSubject> = []
+        for state in Set(applications).sorted().compactMap({ cluster.applications[$0] }) {
+            let (application, active) = (state.plan.application, state.assignment.region)
+            let stops = watch.stoppedStandbys(of: state, at: now.instant)
+            subjects.formUnion(stops.map { .check($0.check, application) })
+            // A standby gets nothing from a region that is lost or left, and needs a moment to find the new one.
+            guard watch.isWell(state), state.openProposal == nil else { continue }
+            let sinceMove = cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 }
+            for stop in stops where cluster.openIncident(about: .region(stop.region, application)) == nil {
+                guard min(now.instant - stop.since, sinceMove ?? Self.longestUntoldStop) >= Self.longestUntoldStop
+                else {
+                    lookAgain()
+                    continue
+                }
+                let title = "\(application): \(stop.region) gets no writes from \(active)"
+                raiseOnce(.check(stop.check, application), title, details: [stop.cause])
+            }
+        }
+        return subjects
     }
 
     /// With a new plan, or a new leader, the state of a check is unknown until all agents have reported it.
@@ -195,6 +221,8 @@ extension People {
 
     /// Short trouble causes no page; a host that has just started, or is busy, runs all its checks well before.
     private static let longestUntold = Duration.seconds(60)
+    /// A server that was restarted has its standbys again by then.
+    private static let longestUntoldStop = Duration.seconds(30)
     /// Warnings are not urgent.
     private static let longestUntoldWarning = Duration.seconds(600)
 }

@@ -34,8 +34,7 @@ extension People {
             [
                 "\(reason), reported by controller \(settings.id) after \(QuorumWatch.patience.text)",
                 "until this is fixed, nothing moves, automatically or by order; leases are still renewed",
-                IncidentSubject.quorum.lastLine(of: nil),
-            ],
+            ] + IncidentSubject.quorum.lastLines(of: nil),
             to: channels(for: nil)
         )
     }
@@ -167,7 +166,7 @@ extension People {
         let (title, key) = (Self.title(of: leader), IncidentSubject.controller(leader).deduplicationKey)
         let news = channels.filter { !before.contains($0) }
         let warning = "it is the leader, so other messages may not get through there either"
-        let details = muted.map(\.words) + [warning, IncidentSubject.controller(leader).lastLine(of: nil)]
+        let details = muted.map(\.words) + [warning] + IncidentSubject.controller(leader).lastLines(of: nil)
         notifyWithoutQuorum(.page, key, title, details, to: news)
         let old = before.filter { !channels.contains($0) }
         notifyWithoutQuorum(.resolved, key, "resolved: \(title)", ["\(leader) can send messages there again"], to: old)
@@ -202,7 +201,7 @@ extension People {
                     + "\(set.majority) are needed",
                 "blind: \(blind.map(\.rawValue).joined(separator: ", ")); the cause is probably their own uplink, resolver or clock, "
                     + "so no region counts as failed",
-                "no automatic failover until then; holdfast agents shows which agents are heard",
+                "no automatic failover until then",
             ]
         )
     }

@@ -177,6 +177,12 @@ extension People {
     /// Whether the last that was heard of the agent is out of date, because no controller lets it in.
     func isRefused(_ agent: AgentID) -> Bool { hostWatch.refused[agent] != nil }
 
+    /// The command that makes a new certificate for the first agent of the region that needs one to be let in.
+    func firstRenewal(in region: RegionID) -> String? {
+        hostWatch.refused.filter { watch.agents[$0.key]?.region == region && !$0.value.isEarly }.keys.min()
+            .map { PeerIdentity.agent(region: region, id: $0).renewingCommand }
+    }
+
     /// What could spoil a failover of the application if nobody sees to it.
     func troubleOfHosts(of state: ApplicationState) -> [String] {
         let regions = Set(state.plan.regions.map(\.id))
@@ -187,6 +193,7 @@ extension People {
 
 extension CertificateTrouble {
     fileprivate var hasExpired: Bool { if case .expired = self { true } else { false } }
+    fileprivate var isEarly: Bool { if case .notValidBefore = self { true } else { false } }
 
     fileprivate func words(of peer: PeerIdentity) -> String {
         switch self {
@@ -209,15 +216,20 @@ extension PeerIdentity {
         }
     }
 
+    fileprivate var renewingCommand: String {
+        switch self {
+        case .agent(let region, let id): "holdfast pki issue agent \(region) \(id) --renew"
+        case .controller, .operator: "holdfast pki issue \(words) --renew"
+        }
+    }
+
     /// How to get a new certificate.
     fileprivate var renewal: String {
-        let command = "holdfast pki issue"
+        let rest = ", copy both files to its host, and run there: systemctl reload"
         return switch self {
-        case .agent(let region, let id):
-            "\(command) agent \(region) \(id) --renew, copy both files to its host, and run there: systemctl reload holdfast-agent"
-        case .controller(let id):
-            "\(command) controller \(id) --renew, copy both files to its host, and run there: systemctl reload holdfast-controller"
-        case .operator(let name): "\(command) operator \(name) --renew"
+        case .agent: "\(renewingCommand)\(rest) holdfast-agent"
+        case .controller: "\(renewingCommand)\(rest) holdfast-controller"
+        case .operator: renewingCommand
         }
     }
 }

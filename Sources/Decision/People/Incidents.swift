@@ -70,7 +70,7 @@ extension People {
             application: application ?? subject.application ?? (concerned.count == 1 ? concerned.first : nil),
             incident: incident,
             title: title,
-            details: details + (severity == .page ? [subject.lastLine(of: incident)] : []),
+            details: details + (severity == .page ? subject.lastLines(of: incident) : []),
             at: now.wall,
             drill: subject.isDrill
         )
@@ -148,8 +148,12 @@ extension People {
 extension IncidentSubject {
     fileprivate var isDrill: Bool { if case .drill = self { true } else { false } }
 
-    /// Every page ends with one whole command that is safe to type: it shows the trouble as it is then, and changes nothing.
-    func lastLine(of incident: IncidentID?) -> String {
+    /// The end of a page, unless a briefing takes its place: a command that shows the trouble as it is then, and changes nothing.
+    func lastLines(of incident: IncidentID?) -> [String] {
+        Briefing.Next("to see how it stands", command(of: incident)).lines
+    }
+
+    func command(of incident: IncidentID?) -> String {
         let words: String =
             switch self {
             case .region(let region, _), .verdict(let region, _): "explain \(region)"
@@ -161,7 +165,7 @@ extension IncidentSubject {
             case .restored, .quorum: "status"
             case .dns, .store: incident.map { "incidents show \($0)" } ?? "status"
             }
-        return "to see how it stands: holdfast \(words)"
+        return "holdfast \(words)"
     }
 }
 

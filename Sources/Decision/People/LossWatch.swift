@@ -89,7 +89,7 @@ extension People {
             details: losses.map {
                 "\($0.region): \($0.loss?.summary ?? "unknown, because some checks that measure it do not report")"
             } + watch.divergences(of: state, at: now.instant).map(\.note)
-                + ["a failover would be held; holdfast objectives shows the possible loss"]
+                + ["a failover would be held"]
         )
     }
 

@@ -31,6 +31,11 @@ extension People {
         return nil
     }
 
+    /// From the beginning of a failover until customers are served; `nil` until all its steps have run once.
+    func measuredRunbook(of plan: Plan) -> Duration? {
+        recovery(of: plan).flatMap { $0.steps.allSatisfy(\.isMeasured) ? $0.expected - $0.detection : nil }
+    }
+
     // MARK: History
 
     func objectivesHistory(of application: ApplicationID) -> ObjectivesHistoryView? {

@@ -4,7 +4,6 @@ import Domain
 extension People {
     mutating func page(about taken: TakenVerdict) {
         let (pair, verdict, evidence) = (taken.pair, taken.verdict, taken.evidence)
-        let assessment = watch.assessment(of: pair.region, for: pair.application)
         guard let state = cluster.applications[pair.application], state.assignment.region == pair.region,
             verdict != .healthy
         else { return }
@@ -19,21 +18,9 @@ extension People {
             about: pair.region,
             of: pair.application,
             verdict.words(onActive: pair.region),
-            details: evidence + advice(on: verdict, failing: assessment?.failingChecks ?? [], state)
-                + (assessment?.needsAPerson == true ? [state.adviceToMove] : []),
+            details: evidence + (watch.assessment(of: pair.region, for: pair.application)?.hints(by: state.plan) ?? []),
             verdict: verdict
         )
-    }
-
-    /// What to do where nothing happens by itself. Nothing moves away from a region that others see up.
-    private func advice(on verdict: Verdict, failing: [CheckID], _ state: ApplicationState) -> [String] {
-        switch verdict {
-        case .healthy, .unknown: []
-        case .isolated: ["its agents are silent, so its leases end; to move it: \(state.failoverByHand)"]
-        case .degraded, .failed, .unreachable:
-            state.plan.scenarios.contains { $0.when.isMet(by: verdict, failing: failing) }
-                ? [] : [state.adviceWithoutScenario(on: verdict)]
-        }
     }
 
     /// A region that is healthy again ends its incident, once nothing is under way for the application.

@@ -42,7 +42,7 @@ extension Recovery {
             )
         case .drifted(let details):
             if isAfterRepair || !dnsWatch.isExpected(key) {
-                noteDrift(task, subject, "drifted; repairing it", details)
+                noteDrift(task, subject, Self.repairing, details)
             }
             // If a repair did not help, the next one follows at the next look, not at once.
             if !isAfterRepair { emit(.repairDNS(task)) }
@@ -51,7 +51,7 @@ extension Recovery {
             noteDrift(
                 task,
                 subject,
-                "drifted, but Holdfast may not change it",
+                Self.untouchable,
                 details,
                 advice: mayBeAdopted
                     ? ["to have it put right: holdfast dns adopt \(task.application) \(task.group.id) --reason …"] : []
@@ -62,6 +62,15 @@ extension Recovery {
             raiseOnce(subject, title, details: [reason])
         }
     }
+
+    /// Whether records of the group were seen to lead elsewhere, and not seen right since.
+    func isAstray(_ group: DNSGroupID, of application: ApplicationID) -> Bool {
+        [Self.repairing, Self.untouchable].contains { cluster.hasTold($0, about: .dns(group, application)) }
+    }
+
+    // Journals are read by these words: they must not change.
+    private static var repairing: String { "drifted; repairing it" }
+    private static var untouchable: String { "drifted, but Holdfast may not change it" }
 
     /// Customers are served, so a repair causes no page. A server that does not accept the TTL does, and is then left alone.
     private mutating func note(

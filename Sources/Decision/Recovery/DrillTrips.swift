@@ -77,7 +77,7 @@ extension Recovery {
         else { return }
         raiseOnce(
             .execution(execution, application),
-            "Drill: \(application) cannot move back to \(home)",
+            "\(Notification.drillMark)\(application) cannot move back to \(home)",
             details: denials.map(\.description) + ["it moves as soon as nothing denies it"]
         )
     }
@@ -153,7 +153,7 @@ extension Recovery {
             .note,
             .drill(drill, application),
             nil,
-            "Drill: \(application): \(question.text)",
+            "\(Notification.drillMark)\(application): \(question.text)",
             ["answer with: holdfast approve \(question.id), or: holdfast reject \(question.id)"],
             to: people.channels(for: application)
         )

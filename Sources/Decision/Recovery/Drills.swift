@@ -131,7 +131,7 @@ extension Recovery {
         because reason: String,
         to channels: [Channel]
     ) {
-        let title = "Drill: \(application): drill \(drill) was cut short"
+        let title = "\(Notification.drillMark)\(application): drill \(drill) was cut short"
         notify(.note, .drill(drill, application), nil, title, [reason], to: channels)
     }
 

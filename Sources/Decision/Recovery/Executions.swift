@@ -97,11 +97,10 @@ extension Recovery {
     private mutating func note(_ alert: Execution.Alert, about execution: Execution) {
         if alert.needsPerson {
             let (id, step) = (execution.id, alert.step)
-            let isLost = cluster.applications[execution.state.header.application]?.lossSince != nil
             let orders = (alert.mayTryAgain ? ["retry \(id) \(step)"] : []) + ["skip \(id) \(step)", "abort \(id)"]
             page(
                 about: execution,
-                "\(id): \(step) needs a person\(isLost ? ", and customers cannot use the application until then" : "")",
+                "\(id): \(step) needs a person",
                 details: [alert.text] + placeDuringPreparation(execution.state.header)
                     + orders.map { "holdfast executions \($0) --reason …" }
             )

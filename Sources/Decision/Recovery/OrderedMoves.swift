@@ -1,5 +1,6 @@
 import Domain
 import OperatorAPI
+import Runbook
 
 // Moves that people order, and their dry runs. They pass the same gates as those that a scenario starts.
 extension Recovery {
@@ -112,7 +113,8 @@ extension Recovery {
             to: region,
             epoch: state.assignment.epoch,
             kind: .manual,
-            order: OperatorOrder(by: name, reason: order.reason)
+            order: OperatorOrder(by: name, reason: order.reason),
+            prepared: cluster.executions[move.id]?.state.promotions(in: scenario.runbook)
         )
         answer(request, .done, "running \(what)", body: .move(view))
     }

@@ -73,7 +73,11 @@ extension Recovery {
         guard let drill = proposal.cause.drill else {
             return raise(about: proposal.source, of: proposal.application, title, details: [reason])
         }
-        raise(.drill(drill, proposal.application), "Drill: \(proposal.application): \(title)", details: [reason])
+        raise(
+            .drill(drill, proposal.application),
+            "\(Notification.drillMark)\(proposal.application): \(title)",
+            details: [reason]
+        )
     }
 
     /// The epoch and the execution that follows from it are one transaction.
@@ -106,7 +110,7 @@ extension Recovery {
         let subject = IncidentSubject.region(proposal.source, proposal.application)
         guard let incident = cluster.openIncident(about: subject) else { return }
         let cost = loss.map { "loses at most \($0.summary)" } ?? "how much it loses is unknown"
-        let text = "\(proposal.application) moves to \(proposal.target), and \(cost)"
+        let text = Incident.note(ofMoving: proposal.application, to: proposal.target, cost)
         record(.incident(.noted(id: incident.id, text: text, by: nil)))
         let (application, channels) = (proposal.application, people.channels(for: proposal.application))
         notify(.note, subject, incident.id, text, [], application: application, to: channels)

@@ -51,10 +51,18 @@ extension Recovery {
         }
     }
 
+    /// The scenario that a verdict on the active region is going to start, unless a gate holds it.
+    func comingScenario(on verdict: Verdict, of state: ApplicationState) -> Scenario? {
+        let failing = watch.assessment(of: state.assignment.region, for: state.plan.application)?.failingChecks ?? []
+        return state.plan.scenarios.first { scenario in
+            scenario.when.isMet(by: verdict, failing: failing) && state.mayTry(scenario.id, on: verdict)
+                && missingHook(for: scenario, state) == nil
+        }
+    }
+
     private mutating func reviewTrigger(of scenario: Scenario, for application: ApplicationID) -> Bool {
         guard let state = cluster.applications[application], state.openProposal == nil,
-            !state.attempted.contains(scenario.id), let verdict = triggeringVerdict(of: scenario, state),
-            !(verdict == .unreachable && state.askedToFence.contains(scenario.id))
+            let verdict = triggeringVerdict(of: scenario, state), state.mayTry(scenario.id, on: verdict)
         else { return false }
         if let hook = missingHook(for: scenario, state) {
             notifyOfNoRepair(scenario, state, without: hook)
@@ -167,28 +175,8 @@ extension Recovery {
             about: state.assignment.region,
             of: intent.application,
             "failover held",
-            details: denials.map(\.description) + denials.flatMap { choice(at: $0.gate, state, to: target) }
+            details: denials.map(\.description)
         )
-    }
-
-    /// What a person can do about a gate, where its reason has no whole command.
-    private func choice(at gate: Denial.Gate, _ state: ApplicationState, to target: RegionID?) -> [String] {
-        switch gate {
-        case .freeze: return ["to let it move: \(state.unfreezing(at: now.wall))"]
-        case .dataLoss:
-            guard let target, databasesWithoutSource(in: target, state).isEmpty else { return [] }
-            let accepting = loss(in: target, state).map { "--accept-loss \($0.loss.withRoom)" }
-            let option = accepting ?? "--override \(GateOverride.unknownLoss.rawValue)"
-            return [
-                "if \(state.assignment.region) comes back, nothing is lost; to go on without its last writes: "
-                    + "holdfast failover \(state.plan.application) \(option) --reason …"
-            ]
-        case .otherExecution:
-            let open = cluster.openRecovery(of: state.plan.application)
-            return open.map { ["to see what is in the way: holdfast executions show \($0.id)"] } ?? []
-        case .targetHealth, .readiness: return target.map { ["to see what it lacks: holdfast explain \($0)"] } ?? []
-        case .restored, .plan, .mode, .coolDown, .simultaneousFailovers, .targetHealthier: return []
-        }
     }
 
     /// If a hold ends by itself in a moment, it causes no page: `explain` and `status` show it.
@@ -238,5 +226,12 @@ extension Recovery {
             return false
         }
         return now - since >= standing
+    }
+}
+
+extension ApplicationState {
+    /// No scenario is repeated by itself for one trouble.
+    fileprivate func mayTry(_ scenario: ScenarioID, on verdict: Verdict) -> Bool {
+        !attempted.contains(scenario) && !(verdict == .unreachable && askedToFence.contains(scenario))
     }
 }

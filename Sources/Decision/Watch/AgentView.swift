@@ -50,6 +50,8 @@ package struct AgentView: Hashable, Sendable {
     var downSince: [SeenCheck: Instant] { told.downSince }
     /// Since when checks that pass have warned without a break.
     var warnedSince: [SeenCheck: Instant] { told.warnedSince }
+    /// Since when standbys have got nothing from their sources.
+    var stoppedSince: [SeenCheck: Instant] { told.stoppedSince }
 
     private struct Told: Hashable {
         var report: AgentReport?
@@ -69,6 +71,7 @@ package struct AgentView: Hashable, Sendable {
         var notRunSince: [SeenCheck: Instant] = [:]
         var downSince: [SeenCheck: Instant] = [:]
         var warnedSince: [SeenCheck: Instant] = [:]
+        var stoppedSince: [SeenCheck: Instant] = [:]
     }
 
     package struct SeenCheck: Hashable, Sendable {
@@ -167,7 +170,8 @@ package struct AgentView: Hashable, Sendable {
         told.notRunSince = moments(of: { $0.latest.outcome == .notRun }, since: notRunSince)
         told.warnedSince = moments(of: \.latest.isWarning, since: warnedSince)
         told.downSince = moments(of: { $0.status == .down && $0.subject == region }, since: downSince)
-        isTroubled = !(told.notRunSince.isEmpty && told.warnedSince.isEmpty && told.downSince.isEmpty)
+        told.stoppedSince = moments(of: { $0.latest.figure(.stopped) == 1 }, since: stoppedSince)
+        isTroubled = !(notRunSince.isEmpty && warnedSince.isEmpty && downSince.isEmpty && stoppedSince.isEmpty)
     }
 
     /// With another plan, what was seen before proves nothing, and neither does what an agent reports that does not have the
@@ -266,6 +270,7 @@ extension CheckReport {
     fileprivate func saysTheSame(as older: CheckReport) -> Bool {
         status == older.status && hasBeenUp == older.hasBeenUp && (badFor == nil) == (older.badFor == nil)
             && (status != .down || latest.summary == older.latest.summary) && latest.isWarning == older.latest.isWarning
+            && latest.figure(.stopped) == older.latest.figure(.stopped)
     }
 }
 

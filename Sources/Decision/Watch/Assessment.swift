@@ -38,6 +38,24 @@ package struct Assessment: Hashable, Sendable {
         local.map { $0.text(at: now) } + votes.map(\.text)
     }
 
+    /// Those of them that speak against the region, and stay the same while time goes on.
+    var faults: [String] {
+        local.filter(\.isFault).map { $0.text(at: .boot) } + votes.filter { $0.vote == .down }.map(\.text)
+    }
+
+    /// Those that speak for it.
+    var reassurances: [String] {
+        local.filter(\.isAllHeard).map { $0.text(at: .boot) } + votes.filter { $0.vote == .up }.map(\.text)
+    }
+
+    /// A region whose pages answer with errors has failed too, and people look for dead hosts.
+    func hints(by plan: Plan) -> [String] {
+        guard verdict == .failed, local.contains(where: \.isAllHeard), !failingChecks.isEmpty,
+            failingChecks.allSatisfy({ plan.check($0)?.uses.kind == .http })
+        else { return [] }
+        return ["its hosts are up, and only its web checks fail: was something deployed there?"]
+    }
+
     package struct VantageRegion: Hashable, Sendable {
         package var region: RegionID
         package var vote: VantageVote
@@ -60,6 +78,16 @@ enum LocalEvidence: Hashable, Sendable {
     case reporting(Int, of: Int)
     case notHeard(AgentID, since: Instant)
     case down(CheckID, by: AgentID, summary: String)
+
+    fileprivate var isAllHeard: Bool { if case .reporting(let count, let all) = self { count == all } else { false } }
+
+    fileprivate var isFault: Bool {
+        switch self {
+        case .noAgents, .allDrained, .down: true
+        case .reporting(let count, let expected): count < expected
+        case .notHeard: false
+        }
+    }
 
     func text(at now: Instant) -> String {
         switch self {

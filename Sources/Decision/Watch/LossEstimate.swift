@@ -47,7 +47,8 @@ extension LossEstimate {
             loss: worst.missing,
             gapBytes: worst.gapBytes,
             sampleAge: worst.sampleAge,
-            origin: worst.origin
+            origin: worst.origin,
+            transactions: worst.transactions
         )
     }
 }
@@ -59,6 +60,7 @@ private struct Shortfall {
     var gapBytes: Double?
     var sampleAge: Duration
     var origin: LossEstimate.Origin?
+    var transactions: Int?
 
     /// By the known end of its source's log, or else by its own figures; `nil` if neither is known, if it
     /// has less than everything that is known of its source, or if it follows a server that was replaced.
@@ -89,6 +91,14 @@ private struct Shortfall {
             missing = max(lastWrite - min(complete, received.takenAt), .zero)
             gapBytes = Double(received.position.gap(to: newest.end))
             sampleAge = now - newest.at
+            // Each agent that looks at the source makes tests of its own, which no customer misses.
+            let looks = sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == source.timeline }
+            let tests = looks.reduce(0) {
+                $0 + ($1.counts(after: received.position, until: received.takenAt)?.testWrites ?? 0)
+            }
+            transactions = source.counts(after: received.position, until: received.takenAt).map {
+                max($0.all - tests, 0)
+            }
         } else if let own = standby.lags[gauge] ?? standby.restorable[gauge] {
             origin = standby.lags[gauge] == nil ? .backup : nil
             sampleAge = now - own.takenAt

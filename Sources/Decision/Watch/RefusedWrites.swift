@@ -39,6 +39,11 @@ extension Watch {
         if let absent = agents.all(where: { $0.region == region && $0.hello == nil && now < $0.returnsBy }).first {
             return "agent \(absent.id) is not back yet"
         }
+        return refusalOfDatabases(to: application, in: region)
+    }
+
+    /// The same, by those agents that are there.
+    func refusalOfDatabases(to application: ApplicationID, in region: RegionID) -> String? {
         let present = agents.all { $0.hello?.databases.isEmpty == false && $0.region == region && $0.isConnected }
         let databases = present.flatMap { agent in agent.databases(of: application).map { (agent.id, $0) } }
         for group in writtenDatabases.needed(of: application, among: databases.map(\.1)) {

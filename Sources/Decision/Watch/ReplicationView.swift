@@ -52,7 +52,7 @@ struct ReplicationView: Hashable, Sendable {
         if let sentAfter, !isFenced {
             // The server may have answered at any moment since it was asked.
             sources[gauge, default: SourceSamples()]
-                .note(end: end, at: sentAfter - check.age - latest.took, timeline: timeline)
+                .note(end: end, at: sentAfter - check.age - latest.took, timeline: timeline, counts: .init(latest))
         }
     }
 
@@ -128,4 +128,30 @@ struct ReceivedLog: Hashable, Sendable {
     var position: LogPosition
     var timeline: Int?
     var takenAt: Instant
+}
+
+/// A standby that gets nothing from the active region.
+struct StoppedStandby {
+    var region: RegionID
+    var check: CheckID
+    var since: Instant
+    /// What its agent has found out.
+    var cause: String
+}
+
+extension Watch {
+    func stoppedStandbys(of state: ApplicationState, at now: Instant) -> [StoppedStandby] {
+        let agents = agents.all {
+            $0.isTroubled && !$0.stoppedSince.isEmpty && $0.region != state.assignment.region && $0.isExpected(at: now)
+                && $0.isHeard(within: state.plan.detection.silenceAfter, at: now)
+        }
+        return agents.flatMap { agent in
+            agent.reports(on: state.plan.application, subject: agent.region).compactMap { report in
+                agent.stoppedSince[AgentView.SeenCheck(report)].map { since in
+                    let cause = "agent \(agent.id): \(report.latest.warningText ?? report.latest.summary)"
+                    return StoppedStandby(region: agent.region, check: report.check, since: since, cause: cause)
+                }
+            }
+        }
+    }
 }

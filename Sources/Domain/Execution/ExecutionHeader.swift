@@ -119,7 +119,7 @@ package enum StepResult: Hashable, Codable, Sendable {
 }
 
 /// How a whole execution ended.
-package enum ExecutionOutcome: String, Hashable, Codable, Sendable {
+package enum ExecutionOutcome: String, Hashable, Codable, Sendable, CaseIterable {
     case succeeded
     /// Every step is done, but some failed with `on_failure: continue`, or were skipped.
     case succeededWithFailures

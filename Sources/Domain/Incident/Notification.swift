@@ -26,6 +26,9 @@ package struct Notification: Hashable, Codable, Sendable {
     /// Where people can acknowledge it; `nil` for all but pages, and where the controllers have no links.
     package var link: String?
 
+    /// The beginning of titles about drills.
+    package static let drillMark = "Drill: "
+
     package init(
         deduplicationKey: String,
         severity: Severity,

@@ -192,18 +192,28 @@ package struct LossEstimate: Hashable, Codable, Sendable {
     package var sampleAge: Duration
     /// `nil` where the standby follows the source.
     package var origin: Origin?
+    /// About how many transactions the source was seen to have and the standby lacks; `nil` where they are not counted.
+    package var transactions: Int?
 
     package var summary: String {
         let restored = origin == .backup ? " after a restore of the newest backup" : ""
         let age = sampleAge.roundedUp.text
         let sample = gapBytes.map { "the standby was \(Int64($0)) bytes behind \(age) ago" } ?? "measured \(age) ago"
-        return "\(loss.roundedUp.text) of writes\(restored) (\(sample))"
+        let count = transactions.flatMap { $0 > 0 ? "about \($0) transaction\($0 == 1 ? "" : "s"); " : nil } ?? ""
+        return "\(loss.roundedUp.text) of writes\(restored) (\(count)\(sample))"
     }
 
-    package init(loss: Duration, gapBytes: Double?, sampleAge: Duration, origin: Origin? = nil) {
+    package init(
+        loss: Duration,
+        gapBytes: Double?,
+        sampleAge: Duration,
+        origin: Origin? = nil,
+        transactions: Int? = nil
+    ) {
         self.loss = loss
         self.gapBytes = gapBytes
         self.sampleAge = sampleAge
         self.origin = origin
+        self.transactions = transactions
     }
 }

@@ -25,15 +25,19 @@ package struct Observation: Hashable, Codable, Sendable {
 
 extension Observation {
     private static let warning = "warning"
+    private static let mark = "warning: "
 
     /// The check passes, but people should read the summary before it fails. It does not count for the verdict.
     package var isWarning: Bool { figures[Self.warning] != nil }
+
+    /// What the summary warns of. Not all of that is paged about, as ``isWarning`` is.
+    package var warningText: String? { summary.hasPrefix(Self.mark) ? String(summary.dropFirst(Self.mark.count)) : nil }
 
     /// The same result with something that people should look at.
     package func warning(_ reason: String) -> Observation {
         var observation = self
         observation.outcome = .passed
-        observation.summary = "warning: \(reason)"
+        observation.summary = Self.mark + reason
         observation.figures[Self.warning] = 1
         return observation
     }

@@ -17,6 +17,12 @@ package enum ReplicationFigure: String, Sendable {
     case restorable = "backup_loss_seconds"
     /// Which branch of history a place in the log is of; places of different ones cannot be compared.
     case timeline = "log_timeline"
+    /// 1 if a standby gets nothing from its source.
+    case stopped = "replication_stopped"
+    /// How many transactions have written to a server that takes writes, ever.
+    case transactions = "transactions"
+    /// How many of them this agent has made as a test, since it started.
+    case testWrites = "test_writes"
 }
 
 extension Observation {
@@ -65,6 +71,19 @@ package struct SourceSamples: Hashable, Sendable {
     package struct Sample: Hashable, Sendable {
         package var end: LogPosition
         package var at: Instant
+        var counts: Counts?
+    }
+
+    /// Transactions up to some moment, or between two.
+    package struct Counts: Hashable, Sendable {
+        package var all: Int
+        /// Those of the agent that looks.
+        package var testWrites: Int
+
+        package init?(_ observation: Observation) {
+            guard let all = observation.figure(.transactions) else { return nil }
+            (self.all, testWrites) = (Int(all), Int(observation.figure(.testWrites) ?? 0))
+        }
     }
 
     /// Ends and moments both grow.
@@ -75,13 +94,13 @@ package struct SourceSamples: Hashable, Sendable {
     package init() {}
 
     /// The source's log ended there at that moment. Positions of another timeline cannot be compared with those of before.
-    package mutating func note(end: LogPosition, at moment: Instant, timeline: Int?) {
+    package mutating func note(end: LogPosition, at moment: Instant, timeline: Int?, counts: Counts? = nil) {
         if let timeline, timeline != self.timeline {
             samples = []
             self.timeline = timeline
         }
         if let last = samples.last, last.at >= moment || last.end > end { return }
-        samples.append(Sample(end: end, at: moment))
+        samples.append(Sample(end: end, at: moment, counts: counts))
         guard samples.count > Self.most else { return }
         // With every other sample left out, the lag of a standby is never underestimated.
         samples = samples.enumerated().filter { $0.offset.isMultiple(of: 2) }.map(\.element)
@@ -89,6 +108,16 @@ package struct SourceSamples: Hashable, Sendable {
 
     /// The last moment up to which a standby that has received so much has everything.
     package func complete(with received: LogPosition) -> Instant? { samples.last { $0.end <= received }?.at }
+
+    /// The transactions that a standby lacked at the moment when it had received so much; `nil` where they are not counted.
+    package func counts(after received: LogPosition, until moment: Instant) -> Counts? {
+        guard let before = samples.last(where: { $0.end <= received })?.counts,
+            var counts = samples.last(where: { $0.end <= received || $0.at <= moment })?.counts
+        else { return nil }
+        // An agent that is restarted counts its tests from zero.
+        (counts.all, counts.testWrites) = (counts.all - before.all, max(counts.testWrites - before.testWrites, 0))
+        return counts
+    }
 
     package var newest: Sample? { samples.last }
 

@@ -19,12 +19,21 @@ package struct PlanChangeView: Hashable, Codable, Sendable {
     package var version: PlanVersion
     package var isApplied: Bool
     package var findings: [String]
+    /// The notes among them that the plan in force has too; `nil` if there are none.
+    package var knownNotes: [String]?
 
-    package init(application: ApplicationID, version: PlanVersion, isApplied: Bool, findings: [String]) {
+    package init(
+        application: ApplicationID,
+        version: PlanVersion,
+        isApplied: Bool,
+        findings: [String],
+        knownNotes: [String] = []
+    ) {
         self.application = application
         self.version = version
         self.isApplied = isApplied
         self.findings = findings
+        self.knownNotes = knownNotes.isEmpty ? nil : knownNotes
     }
 }
 

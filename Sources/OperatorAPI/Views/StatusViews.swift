@@ -107,6 +107,8 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var acknowledgementsUnknown: [String]?
     /// When the open move goes on even if the old region stays silent; `nil` where that takes no longer than usual.
     package var fencedBy: Timestamp?
+    /// `nil` from controllers before this key.
+    package var briefing: Briefing?
 
     package init(
         application: ApplicationID,
@@ -123,7 +125,8 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         lastMove: LastMoveView? = nil,
         onCall: String? = nil,
         acknowledgementsUnknown: [String]? = nil,
-        fencedBy: Timestamp? = nil
+        fencedBy: Timestamp? = nil,
+        briefing: Briefing? = nil
     ) {
         self.application = application
         self.planVersion = planVersion
@@ -140,6 +143,7 @@ package struct ApplicationView: Hashable, Codable, Sendable {
         self.onCall = onCall
         self.acknowledgementsUnknown = acknowledgementsUnknown
         self.fencedBy = fencedBy
+        self.briefing = briefing
     }
 }
 

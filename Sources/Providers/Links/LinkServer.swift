@@ -54,7 +54,9 @@ package struct LinkServer: Sendable {
             links.isOwn(claim, since: incident.openedAt)
         else { return page(LinkPage.invalid, status: 404) }
         switch request.method {
-        case "GET", "HEAD": return page(LinkPage(incident: incident).html)
+        case "GET", "HEAD":
+            let briefing = await desk.briefing(of: claim.incident, on: claim.channel)
+            return page(LinkPage(incident: incident, briefing: briefing).html)
         case "POST":
             await desk.acknowledge(claim.incident, on: claim.channel, by: name(in: request.body))
             // The same page: to load it again acknowledges nothing.
@@ -89,15 +91,21 @@ package struct LinkServer: Sendable {
 /// The page behind a link, for a phone at night: no script, and nothing from elsewhere.
 struct LinkPage {
     let incident: LinkedIncident
+    /// Its title first, and its command last.
+    var briefing: [String] = []
 
     var html: String {
         // The clocks of two controllers may differ.
         let age = max(incident.now - incident.openedAt, .zero)
         let lines = [
-            "<h1>\(incident.title.escapedForMarkup)</h1>",
+            "<h1>\((briefing.first ?? incident.title).escapedForMarkup)</h1>",
             "<p>\(incident.id), since \(incident.openedAt.text) (\(age.brief.text))</p>", state,
         ]
-        return Self.document(lines.joined(separator: "\n"), isWaiting: isWaiting)
+        let answers = briefing.dropFirst().map { line in
+            line.hasPrefix("holdfast")
+                ? "<p><code>\(line.escapedForMarkup)</code></p>" : "<p>\(line.escapedForMarkup)</p>"
+        }
+        return Self.document((lines + answers).joined(separator: "\n"), isWaiting: isWaiting)
     }
 
     static let invalid = document(
@@ -150,6 +158,8 @@ struct LinkPage {
         :root { color-scheme: light dark; font: 1.1rem/1.5 system-ui, sans-serif }
         main { max-width: 32rem; margin: 2rem auto; padding: 0 1rem; overflow-wrap: anywhere }
         h1 { font-size: 1.4rem }
+        p { margin: .5rem 0 }
+        code { user-select: all }
         input, button { box-sizing: border-box; width: 100%; padding: .9rem; margin-top: .8rem; font: inherit; border-radius: .5rem }
         input { border: 1px solid gray }
         button { border: 0; color: white; background: #1a5fb4; font-weight: 600 }

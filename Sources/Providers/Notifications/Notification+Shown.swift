@@ -2,19 +2,21 @@ import Domain
 
 extension Notification {
     /// The title for people: that of a drill says so.
-    var shownTitle: String { !drill || title.hasPrefix("Drill:") ? title : "Drill: \(title)" }
+    var shownTitle: String { !drill || title.hasPrefix(Self.drillMark) ? title : "\(Self.drillMark)\(title)" }
 
-    /// The details, one a line. What a service would refuse as too long is counted instead.
+    /// The details, one a line. What a service would refuse as too long is counted instead; a page keeps its command.
     func shownDetails(atMost longest: Int) -> String {
         let all = details.joined(separator: "\n")
         guard all.utf16.count > longest else { return all }
-        var (lines, length) = ([String](), 0)
-        for detail in details {
+        let ending = severity == .page && details.last?.hasPrefix("holdfast") == true ? details.suffix(2) : []
+        var (lines, length) = ([String](), ending.reduce(0) { $0 + $1.utf16.count + 1 })
+        for detail in details.dropLast(ending.count) {
             length += detail.utf16.count + 1
             guard length <= longest - Self.longestRest else { break }
             lines.append(detail)
         }
-        return (lines + ["and \(details.count - lines.count) more: holdfast incidents"]).joined(separator: "\n")
+        let rest = "and \(details.count - lines.count - ending.count) more: holdfast incidents"
+        return (lines + [rest] + ending).joined(separator: "\n")
     }
 
     /// Room for the line that counts the others.

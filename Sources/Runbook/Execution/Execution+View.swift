@@ -17,6 +17,30 @@ extension Execution {
         )
     }
 
+    /// A step that waits for a person's decision.
+    package struct Halt: Hashable, Sendable {
+        package let step: Step
+        package let reason: String
+        /// It may have taken effect.
+        package let isInDoubt: Bool
+        package let mayTryAgain: Bool
+    }
+
+    /// The first of them.
+    package var halt: Halt? {
+        guard ending == nil, let progress = state.steps.first(where: needsPerson) else { return nil }
+        return Halt(
+            step: progress.step,
+            reason: progress.compensation.stage.reason ?? progress.forward.stage.reason ?? "",
+            isInDoubt: progress.isInDoubt,
+            mayTryAgain: state.mayTryAgain(isCompensation: progress.isBeingUndone)
+        )
+    }
+
+    private func needsPerson(_ progress: StepProgress) -> Bool {
+        (progress.isInDoubt || progress.isHalting && state.phase == .forward) && !state.endsWhenHalted
+    }
+
     private var viewState: ExecutionView.State {
         switch state.phase {
         case .forward: isMoving || state.isPrepared || writesAwaitedUntil != nil ? .running : .waitingForPerson
@@ -43,8 +67,7 @@ extension Execution {
             if let text = movingText(of: progress, at: now) {
                 return "\(progress.isBeingUndone ? "undoing " : "")\(progress.step.id) \(text)"
             }
-            let isHalting = progress.isHalting && state.phase == .forward
-            guard progress.isInDoubt || isHalting, !state.endsWhenHalted else { return nil }
+            guard needsPerson(progress) else { return nil }
             let order = state.mayTryAgain(isCompensation: progress.isBeingUndone) ? "retry" : "skip"
             let place = state.header.preparing == nil ? "" : ", and \(state.header.source) stays active"
             return "a person: \(progress.step.id) \(choiceText(of: progress))\(place); "

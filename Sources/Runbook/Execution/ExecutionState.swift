@@ -196,6 +196,20 @@ extension ExecutionState {
         }
     }
 
+    /// What a runbook finds done that finishes this move: a database that was promoted is not promoted again, nor is its source fenced
+    /// again. `nil` where nothing was promoted.
+    package func promotions(in runbook: [Step]) -> [PreparedStep]? {
+        func isDone(_ action: DatabaseAction, by prepared: PreparedStep) -> Bool {
+            guard let progress = progress(of: prepared.step), hasSucceeded(prepared.step),
+                progress.compensation.stage == .waiting
+            else { return false }
+            return progress.step.action.agentStep == .postgres(action)
+                && runbook.contains { $0.id == prepared.step && $0.action == progress.step.action }
+        }
+        guard preparedSteps.contains(where: { isDone(.promote, by: $0) }) else { return nil }
+        return preparedSteps.filter { isDone(.promote, by: $0) || isDone(.fence, by: $0) }
+    }
+
     mutating func take(_ prepared: PreparedStep) {
         guard let index = index(of: prepared.step) else { return }
         steps[index].forward = Track(doneAs: Stage(prepared.ending), at: prepared.endedAt)
@@ -261,7 +275,7 @@ extension Stage {
     fileprivate init(_ ending: PreparedStep.Ending) {
         switch ending {
         case .succeeded(_, let summary):
-            self = .succeeded(summary: "before the fence" + (summary.isEmpty ? "" : ": \(summary)"))
+            self = .succeeded(summary: "done earlier" + (summary.isEmpty ? "" : ": \(summary)"))
         case .failed(let reason): self = .failed(reason: reason)
         case .passedOver(let reason): self = .passedOver(reason: reason)
         case .skipped(let person, let reason): self = .skipped(by: person, reason: reason)

@@ -36,7 +36,8 @@ struct StoryTeller {
                 what: "refuses what \(controller) writes: \(changes.text)",
                 why: [detail]
             )
-        case .told(let notification, _, _): StoryLine(time: time, who: "people", what: notification.storyText)
+        case .told(let notification, _, _):
+            StoryLine(time: time, who: "people", what: notification.storyText, why: notification.advice)
         case .answered(let name, let answer):
             StoryLine(time: time, who: name.rawValue, what: answer.map { "is told: \($0.message)" } ?? "gets no answer")
         case .written(let application, let region): tellWrite(of: application, in: region, at: time)
@@ -96,6 +97,12 @@ struct StoryTeller {
 }
 
 extension Notification {
+    /// What a page says from what is waited for on; its evidence stands in the story already.
+    fileprivate var advice: [String] {
+        guard severity == .page else { return [] }
+        return Array(details[(details.firstIndex { $0.hasPrefix("waits for: ") } ?? max(details.count - 1, 0))...])
+    }
+
     fileprivate var storyText: String {
         switch severity {
         case .page: "are paged: \(title)"

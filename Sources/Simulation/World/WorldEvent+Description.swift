@@ -35,9 +35,7 @@ extension WorldEvent: CustomStringConvertible {
         case .alarmRaised(let silence): "ALARM    from outside: no sign of life for \(silence.text)"
         case .alarmOver: "over     the alarm from outside"
         case .logged(let name, let text): "\(name) logs: \(text)"
-        case .asked(let name, let command):
-            // Reflection names the module of an order's type. Fingerprints were taken with this name in it.
-            "\(name) asks \(command)".replacing("OperatorAPI.", with: "Domain.")
+        case .asked(let name, let command): "\(name) asks \(command)"
         case .answered(let name, let answer):
             "\(name) is told \(answer?.text ?? "nothing")"
         case .written(let application, let region): "\(application) is written in \(region)"

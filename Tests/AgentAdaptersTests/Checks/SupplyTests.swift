@@ -35,9 +35,10 @@ import Testing
         let directories = AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run"))
         let supplies = HostSupplies(of: directories, databases: [:], environment: [:])
         var watch = SupplyWatch()
-        #expect(await supplies.shortages(watch: &watch).isEmpty)
+        let before = watch.shortages(of: await supplies.supplies())
+        #expect(before.isEmpty)
         try small.fill()
-        let found = await supplies.shortages(watch: &watch)
+        let found = watch.shortages(of: await supplies.supplies())
         #expect(found.map(\.subject) == ["the disk of \(directories.state)"])
         #expect(found.first?.text.hasPrefix("nothing is left: ") == true, "\(found)")
     }

@@ -105,7 +105,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 })
         let pages = cluster.pages.filter { $0.title.contains("held") }
         #expect(
-            !pages.contains { $0.details.dropLast().allSatisfy { $0.hasPrefix("cool-down") } },
+            !pages.contains { $0.details.dropLast(2).allSatisfy { $0.hasPrefix("cool-down") } },
             "a pause asks nothing of people"
         )
     }

@@ -32,7 +32,7 @@ import Testing
         cluster.run(for: .seconds(60))
         let pages = Self.pages(cluster, "the backups fail")
         #expect(
-            pages.count == 1 && pages.first?.details.dropLast() == ["b, agent b1: too old", "b, agent b2: too old"]
+            pages.count == 1 && pages.first?.details.dropLast(2) == ["b, agent b1: too old", "b, agent b2: too old"]
         )
         cluster.backups.bad = []
         _ = try #require(cluster.run(atMost: .seconds(10)) { cluster.pages.last?.severity == .resolved })

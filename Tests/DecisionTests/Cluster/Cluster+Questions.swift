@@ -22,13 +22,9 @@ extension Cluster {
         run(for: .milliseconds(50))
     }
 
-    func apply(_ plan: Plan) {
-        handle(
-            .planOffered(
-                RequestNumber(UInt64(answers.count + 1)),
-                by: "ada",
-                PlanOffer(plan: plan, findings: [], source: "", reason: "test", dryRun: false)
-            )
-        )
+    func apply(_ plan: Plan, overriding overrides: [PlanOverride] = []) {
+        var offer = PlanOffer(plan: plan, findings: [], source: "", reason: "test", dryRun: false)
+        offer.overrides = overrides
+        handle(.planOffered(RequestNumber(UInt64(answers.count + 1)), by: "ada", offer))
     }
 }

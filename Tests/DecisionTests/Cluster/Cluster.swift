@@ -58,6 +58,8 @@ final class Cluster {
     /// What a repair makes of it, if it makes anything of it.
     var repairedDNS: DNSSight?
     private(set) var pages: [Notification] = []
+    /// The pages among them, as people get them.
+    private(set) var shown: [Notification] = []
     /// What has arrived, with its time and channel.
     private(set) var told: [(at: Timestamp, channel: ChannelID, notification: Notification)] = []
     var toldChannels: Set<ChannelID> { Set(told.map(\.channel)) }
@@ -299,6 +301,7 @@ final class Cluster {
     private func note(_ pending: PendingNotification) {
         told.append((wall, pending.channel.id, pending.notification))
         pages.append(pending.notification)
+        if pending.notification.severity == .page { shown.append(controller.briefed(pending)) }
     }
 
     private func carryOut(_ order: LeaseKeeper.Effect, for application: ApplicationID) {

@@ -28,7 +28,7 @@ import Testing
         #expect(cluster.pages.map(\.title) == ["controller c1 is not ready for a failover"])
         let detail =
             "app: DNS public: the name server's clock is 1m1s \(side) this controller's: synchronise both, or it refuses the key"
-        #expect(cluster.pages.first?.details.dropLast() == [detail])
+        #expect(cluster.pages.first?.details.dropLast(2) == [detail])
         cluster.dnsClockAhead = .zero
         cluster.run(for: .seconds(301))
         #expect(cluster.pages.last?.severity == .resolved)

@@ -178,7 +178,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.outcomes == [.failed] })
         let page = try #require(cluster.pages.first { $0.severity == .page })
         #expect(page.title == "app: drill restore failed (app-1)")
-        #expect(page.details.dropLast() == ["look failed: no customers in the copy"])
+        #expect(page.details.dropLast(2) == ["look failed: no customers in the copy"])
         _ = try #require(cluster.run(atMost: .seconds(200)) { cluster.outcomes == [.failed, .succeeded] })
         cluster.run(for: .seconds(1))
         #expect(cluster.pages.map(\.severity) == [.page, .resolved])

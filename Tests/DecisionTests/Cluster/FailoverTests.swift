@@ -53,8 +53,8 @@ struct FailoverTests {
         cluster.kill("a")
         cluster.run(for: .seconds(30))
         #expect(cluster.epoch == 1)
-        let details = cluster.pages.flatMap(\.details)
-        #expect(details.contains { $0.contains("run holdfast failover app --reason") }, "\(details)")
+        let details = cluster.shown.flatMap(\.details)
+        #expect(details.contains { $0.hasPrefix("holdfast failover app --reason") }, "\(details)")
     }
 
     @Test func aRegionThatComesBackStaysFencedUntilItIsOrderedBack() throws {

@@ -33,6 +33,27 @@ import Testing
         cluster.controller.cluster.executions["app-1"]?.ending
     }
 
+    /// A server that takes writes refuses a second promotion.
+    @Test func finishingAnAbortedMovePromotesNothingTwice() {
+        var plan = Plan.example()
+        let promotion = Action(uses: "postgres.promote", with: ["region": "{{target}}", "database": "main"])
+        plan.scenarios[0].runbook[0].needs = ["promote"]
+        plan.scenarios[0].runbook.insert(Step(id: "promote", action: promotion), at: 0)
+        let hook = DatabaseAction.promote.hook(for: "main")
+        let cluster = Cluster.healthy(plan, more: ["b1": [hook]])
+        cluster.introduce("b1") { $0.hooks = [hook] }
+        cluster.agents["b2"]?.hookEnding = .failed(exitCode: 2, summary: "no file")
+        cluster.kill("a")
+        cluster.run(for: .seconds(30))
+        _ = cluster.ask(.abort("app-1", reason: "a slip"))
+        cluster.agents["b2"]?.hookEnding = .succeeded(outputs: [:])
+        cluster.run(for: .seconds(5))
+        _ = cluster.ask(.move(MoveOrder(kind: .failover, application: "app", target: "b", reason: "finish")))
+        cluster.run(for: .seconds(30))
+        #expect(cluster.controller.cluster.executions["app-2"]?.ending == .succeeded)
+        #expect(cluster.deeds.count { $0.hasPrefix("run hook \(hook)") } == 1, "\(cluster.deeds)")
+    }
+
     @Test func aMoveEndsWhenTheTargetsDatabaseTakesWrites() throws {
         let cluster = Self.cluster()
         let id = try Self.move(cluster)

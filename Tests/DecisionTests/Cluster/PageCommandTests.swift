@@ -8,7 +8,7 @@ import Testing
     private static func held(_ cluster: Cluster) throws -> [String] {
         cluster.kill("a")
         cluster.run(for: .seconds(60))
-        return try #require(cluster.pages.first { $0.title.contains("held") }).details
+        return try #require(cluster.shown.first { $0.title.contains("held") }).details
     }
 
     private static func holds(_ cluster: Cluster) -> [Denial] {
@@ -21,48 +21,13 @@ import Testing
         return views.flatMap(\.obstacles)
     }
 
-    @Test func pageAboutALostRegionEndsWithACommandThatOnlyLooks() throws {
-        let cluster = Cluster.healthy()
-        cluster.kill("a")
-        cluster.run(for: .seconds(30))
-        let page = try #require(cluster.pages.first { $0.severity == .page })
-        #expect(page.details.last == "to see how it stands: holdfast explain a")
-        #expect(!page.details.joined().contains("nothing happens by itself"))
-    }
-
     @Test(arguments: [
-        (ApplicationID?.none, "holdfast unfreeze --reason …"), ("app", "holdfast unfreeze app --reason …"),
+        (ApplicationID?.none, "holdfast unfreeze --reason INC-1"), ("app", "holdfast unfreeze app --reason INC-1"),
     ])
     func pageAboutAFrozenFailoverNamesTheCommandThatEndsTheFreeze(frozen: ApplicationID?, command: String) throws {
         let cluster = Cluster.healthy()
         _ = cluster.ask(.freeze(application: frozen, reason: "audit", duration: nil))
-        #expect(try Self.held(cluster).contains("to let it move: \(command)"))
-    }
-
-    @Test func pageAboutTooLargeALossHasBothSidesAndItsCommandMoves() throws {
-        let cluster = Cluster.healthy(.measured())
-        cluster.gauges = ["a": 0, "b": 3600]
-        cluster.run(for: .seconds(5))
-        let choice = try #require(try Self.held(cluster).first { $0.hasPrefix("if a comes back, nothing is lost") })
-        let minutes = try #require(choice.firstMatch(of: /holdfast failover app --accept-loss (\d+)m --reason/)?.1)
-        var order = MoveOrder(kind: .failover, application: "app", target: nil, reason: "storm")
-        order.acceptedLoss = .seconds(60 * (try #require(Int(minutes))))
-        #expect(cluster.ask(.move(order))?.outcome == .done)
-    }
-
-    @Test func pageSaysWhenNoScenarioIsForTheTrouble() {
-        var plan = Plan.example()
-        plan.checks[1].isCritical = true
-        let cluster = Cluster.healthy(plan)
-        cluster.unready = ["a"]
-        cluster.run(for: .seconds(30))
-        let advice = cluster.pages.flatMap(\.details).filter {
-            $0.hasPrefix("nothing happens by itself while a is degraded")
-        }
-        #expect(
-            advice.count == 1 && advice.first?.hasSuffix("holdfast failover app --reason …") == true,
-            "\(cluster.pages)"
-        )
+        #expect(try Self.held(cluster).last == command)
     }
 
     @Test func statusShowsNoFreezeThatIsOver() throws {

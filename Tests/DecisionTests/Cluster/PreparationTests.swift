@@ -74,7 +74,7 @@ import Testing
             ]
         )
         let steps = cluster.controller.cluster.executions["app-2"]?.view(at: cluster.moment).steps
-        #expect(steps?.first?.state == .succeeded && steps?.first?.reason == "before the fence")
+        #expect(steps?.first?.state == .succeeded && steps?.first?.reason == "done earlier")
         #expect(cluster.pages.map(\.title) == ["app runs in b (app-2, succeeded)"])
     }
 

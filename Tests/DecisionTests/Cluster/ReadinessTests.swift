@@ -27,7 +27,7 @@ import Testing
         cluster.dnsKey = .refused("/dns.key cannot be read")
         _ = try #require(cluster.run(atMost: .seconds(301)) { !cluster.pages.isEmpty })
         #expect(cluster.pages.map(\.title) == [Self.title])
-        #expect(cluster.pages.first?.details.dropLast() == ["app: DNS public: /dns.key cannot be read"])
+        #expect(cluster.pages.first?.details.dropLast(2) == ["app: DNS public: /dns.key cannot be read"])
         cluster.run(for: .seconds(300))
         cluster.restartController()
         cluster.run(for: .seconds(300))
@@ -46,7 +46,7 @@ import Testing
         cluster.dnsKey = .unseen
         _ = try #require(cluster.run(atMost: .seconds(400)) { !cluster.pages.isEmpty })
         #expect(
-            cluster.pages.last?.details.dropLast() == [
+            cluster.pages.last?.details.dropLast(2) == [
                 "app: DNS public: the name server does not answer this controller"
             ]
         )
@@ -61,7 +61,7 @@ import Testing
         bench.lack(["c2": [Self.key]])
         #expect(bench.pages.map(\.title) == ["controller c2 is not ready for a failover"])
         bench.lack(["c2": [Self.key, Self.pager]])
-        #expect(bench.pages.count == 2 && bench.pages.last?.details.dropLast().last == "app: channel ops: no secret")
+        #expect(bench.pages.count == 2 && bench.pages.last?.details.dropLast(2).last == "app: channel ops: no secret")
         // It has just started again, and has not tried everything.
         bench.lack(["c2": nil])
         bench.lack(["c2": [Self.key]])

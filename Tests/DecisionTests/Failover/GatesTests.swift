@@ -99,7 +99,7 @@ import Testing
     private static let hindrances: [Hindrance] = [
         Hindrance(.restored, "no operator has declared the active region since a restore") { $0.hold = "say where" },
         Hindrance(.freeze, "the application, or everything, is frozen") {
-            $0.freeze = Freeze(by: "ada", reason: "audit", until: nil)
+            $0.freeze = Freeze(by: "ada", reason: "audit", since: Timestamp(milliseconds: 0), until: nil)
         },
         Hindrance(.plan, "the plan has no runbook for the move, or the target is invalid") {
             $0.planDefect = "no runbook"

@@ -16,6 +16,7 @@ struct LinkServerTests {
     private final class Desk: LinkDesk {
         let incident: NIOLockedValueBox<LinkedIncident>
         let names = NIOLockedValueBox<[OperatorName?]>([])
+        let lines = NIOLockedValueBox<[String]>([])
 
         init(reader: OperatorName? = nil) {
             incident = NIOLockedValueBox(
@@ -35,6 +36,8 @@ struct LinkServerTests {
         func linkedIncident(_ id: IncidentID, on channel: ChannelID) async -> LinkedIncident? {
             id == "INC-3" ? incident.withLockedValue { $0 } : nil
         }
+
+        func briefing(of id: IncidentID, on channel: ChannelID) async -> [String] { lines.withLockedValue { $0 } }
 
         func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) async {
             names.withLockedValue { $0.append(name) }
@@ -72,6 +75,17 @@ struct LinkServerTests {
         #expect(page.contains("No one has acknowledged it yet") && !page.contains("<script"))
         #expect(try await Self.open(link, at: desk, "-I").contains("200 OK"))
         #expect(desk.names.withLockedValue { $0 }.isEmpty)
+    }
+
+    @Test func briefingStandsBehindTheLinkAsText() async throws {
+        let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
+        desk.lines.withLockedValue { $0 = ["Customers cannot use shop", "wrong: <script>", "holdfast approve Q-1"] }
+        let page = try await Self.open(link, at: desk)
+        #expect(
+            page.contains("<h1>Customers cannot use shop</h1>") && page.contains("<p>wrong: &lt;script&gt;</p>"),
+            "\(page)"
+        )
+        #expect(page.contains("<code>holdfast approve Q-1</code>"))
     }
 
     @Test func aYoungIncidentIsSomeSecondsOld() async throws {

@@ -197,6 +197,24 @@ import Testing
         #expect(shown["reasons"]?.scalarText?.hasSuffix(" more: holdfast incidents") == true)
     }
 
+    @Test func pageThatIsTooLongKeepsItsCommand() {
+        let ending = ["to say yes:", "holdfast approve Q-1"]
+        let page = Domain.Notification(
+            deduplicationKey: "key",
+            severity: .page,
+            application: nil,
+            incident: nil,
+            title: "title",
+            details: Array(repeating: "agent is silent", count: 100) + ending,
+            at: Timestamp(milliseconds: 0)
+        )
+        let text = page.shownDetails(atMost: 300)
+        #expect(
+            text.count <= 300 && text.hasSuffix("more: holdfast incidents\n" + ending.joined(separator: "\n")),
+            "\(text)"
+        )
+    }
+
     @Test func slackGetsTextInWhichNothingIsMarkup() async throws {
         let receiver = try await WebhookReceiver { _ in (.ok, [:], "ok") }
         let scratch = try Scratch()

@@ -10,7 +10,10 @@
                        - c votes down: 2 of 2 agents see it down
   16.62  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   16.62  controller2  votes for proposal 1 of app1
-  16.62  people       are paged: app1: active region a is failed
+  16.62  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   16.62  controller3  votes for proposal 1 of app1
   16.63  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
   16.63  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
@@ -33,9 +36,11 @@
   17.30  customers    1 acknowledged writes of 0s of app1 are not in b
   17.30  customers    write app1 in b again, after 7s500ms without
   17.56  b2           lets app1 be written in b
-  31.72  people       are paged: losing one more controller fences b
+  31.72  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
   53.00  WORLD        heal a
-  53.01  people       are paged: no decisions possible
+  53.01  people       are paged: Customers may be without app1: no decisions possible
+                       - holdfast status
   53.12  controller2  a is unreachable for app1
                        - 1 of 2 agents report
                        - agent a2 not heard for 43s978ms

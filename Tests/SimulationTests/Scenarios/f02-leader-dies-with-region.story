@@ -10,7 +10,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
   11.51  controller3  votes for proposal 1 of app1
@@ -40,7 +43,8 @@
   13.69  people       are told: app1 runs in b (app1-1, succeeded)
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  28.61  people       are paged: losing one more controller fences b
+  28.61  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
 
 held    expect app1 moves to b between 9s and 20s
 held    expect "leads, term 2"

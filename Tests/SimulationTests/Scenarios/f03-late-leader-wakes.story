@@ -10,7 +10,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
   11.51  controller3  votes for proposal 1 of app1
@@ -53,7 +56,8 @@
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
   25.72  people       are told: resolved: app1: active region a is failed
-  28.62  people       are paged: losing one more controller fences b
+  28.62  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
   35.00  WORLD        order failback of app1
   35.00  controller2  proposal 2: app1 from b to a, failback by ada: as ordered
   35.00  ada          is told: moving app1 to a
@@ -81,9 +85,10 @@
   36.30  a2           lets app1 be written in a
   38.30  customers    write app1 in a again, after 3s without
   51.83  WORLD        over: freeze the leader for 40s
-  51.83  people       are paged: no decisions possible
   51.83  dns          refuses what controller1 writes: app1.example.com is 192.0.2.2, epoch 2
                        - a record or token of app1.example.com. is no longer what was read
+  51.83  people       are paged: Customers may be without app1: no decisions possible
+                       - holdfast status
   51.93  people       are told: resolved: no decisions possible
   53.72  people       are told: resolved: losing one more controller fences b
 

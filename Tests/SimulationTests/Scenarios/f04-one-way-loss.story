@@ -10,8 +10,15 @@
                        - agent a2 not heard for 9s378ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes up: 2 of 2 agents see it up
-  19.51  people       are paged: app1: active region a is unknown
-  40.01  people       are paged: no decisions possible
+  19.51  people       are paged: Customers may be without app1: active region a is unknown
+                       - waits for: your decision: nothing happens by itself, since no scenario of the plan starts for this
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: at most 17s of writes (measured 3s ago) stay behind in a; the plan allows 1m
+                       - holdfast failover app1 --reason INC-1
+                       - to see the evidence about a:
+                       - holdfast explain a
+  40.01  people       are paged: Customers can use app1: no decisions possible
+                       - holdfast status
   50.00  WORLD        over: cut a to b store for 40s
   50.61  controller2  a is healthy for app1
                        - 2 of 2 agents report

@@ -7,7 +7,13 @@
                        - agent a2 not heard for 5s274ms
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
-  14.42  people       are paged: app1: active region a is isolated
+  14.42  people       are paged: Customers cannot use app1: active region a is isolated
+                       - waits for: your decision: nothing happens by itself, since no scenario of the plan starts for this
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: at most 10s of writes (measured 2s ago) stay behind in a; the plan allows 1m
+                       - holdfast failover app1 --reason INC-1
+                       - to go on in b:
+                       - holdfast failover app1 --reason INC-1
   40.00  WORLD        over: cut a from h1 h2 h3 for 30s
   40.20  a1           lets app1 be written in a
   40.30  customers    write app1 in a again, after 26s without

@@ -1,8 +1,10 @@
   10.00  WORLD        cut h1 from everything for 30s
   11.50  controller2  leads, term 2
-  29.22  people       are paged: losing one more controller fences a
+  29.22  people       are paged: Customers can use app1: losing one more controller fences a
+                       - holdfast agents
   40.00  WORLD        over: cut h1 from everything for 30s
-  40.01  people       are paged: no decisions possible
+  40.01  people       are paged: Customers may be without app1: no decisions possible
+                       - holdfast status
   41.22  people       are told: resolved: losing one more controller fences a
   42.01  people       are told: resolved: no decisions possible
 

@@ -1,6 +1,7 @@
    5.00  WORLD        tamper with the token of app1
    7.91  controller1  DNS public of app1 drifted: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
-   7.92  people       are paged: app1: DNS public drifted, but Holdfast may not change it
+   7.92  people       are paged: Customers may be without app1: DNS public drifted, but Holdfast may not change it
+                       - holdfast incidents show INC-1
   40.00  WORLD        power off a
   40.00  a1           is gone
   40.00  a1           fences app1 in a
@@ -13,7 +14,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   45.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  45.42  people       are paged: app1: active region a is failed
+  45.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - to see the evidence about a:
+                       - holdfast explain a
   46.51  controller1  votes for proposal 1 of app1
   46.51  controller3  votes for proposal 1 of app1
   46.51  controller2  votes for proposal 1 of app1
@@ -30,7 +34,16 @@
   46.83  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   46.83  controller1  app1-1: dns begins, try 1
   46.84  controller1  app1-1: dns refused: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
-  46.85  people       are paged: app1-1: dns needs a person
+  46.85  people       are paged: Customers cannot use app1: app1-1: dns needs a person
+                       - waits for: your decision: nothing happens by itself
+                       - either: retry: the step runs again, and the rest after it
+                       - holdfast executions retry app1-1 dns --reason INC-2
+                       - or: skip: DNS points to a until it is repaired, or you change it yourself
+                       - holdfast executions skip app1-1 dns --reason INC-2
+                       - or: abort: nothing more starts, and it does not go back to a
+                       - holdfast executions abort app1-1 --reason INC-2
+                       - to try it again, once the cause is repaired:
+                       - holdfast executions retry app1-1 dns --reason INC-2
   47.37  b2           lets app1 be written in b
 
 held    expect a page about "drifted, but Holdfast may not change it" between 5s and 40s

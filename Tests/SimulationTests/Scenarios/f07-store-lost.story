@@ -1,7 +1,10 @@
    5.00  WORLD        stop the store for 45s
-  35.01  people       are paged: no decisions possible
-  35.01  people       are paged: no decisions possible
-  35.01  people       are paged: no decisions possible
+  35.01  people       are paged: Customers can use app1: no decisions possible
+                       - holdfast status
+  35.01  people       are paged: Customers can use app1: no decisions possible
+                       - holdfast status
+  35.01  people       are paged: Customers can use app1: no decisions possible
+                       - holdfast status
   40.00  WORLD        power off a
   40.00  a1           is gone
   40.00  a1           fences app1 in a
@@ -18,7 +21,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   50.52  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  50.52  people       are paged: app1: active region a is failed
+  50.52  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - to see the evidence about a:
+                       - holdfast explain a
   50.52  controller1  votes for proposal 1 of app1
   50.52  controller2  votes for proposal 1 of app1
   50.53  controller3  votes for proposal 1 of app1

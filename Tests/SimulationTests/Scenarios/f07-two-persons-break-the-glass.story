@@ -6,20 +6,29 @@
    5.00  controller1  is gone
    5.00  controller2  is gone
    5.00  WORLD        stop the store
-  35.01  people       are paged: no decisions possible
+  35.01  people       are paged: Customers may be without app1: no decisions possible
+                       - holdfast status
   60.00  WORLD        break the glass at controller3
   60.00  controller3  is gone
   60.00  controller3  restored up to the record before this one by ada and grace, controllers are controller3: without a quorum
   60.00  controller3  starts
   60.03  controller3  leads, term 1700001065
-  63.12  people       are paged: app1: the control plane was restored; say which region is active
+  63.12  people       are paged: Customers may be without app1: the control plane was restored; say which region is active
+                       - holdfast status
   65.22  controller3  a is failed for app1
                        - 0 of 2 agents report
                        - agent a1 not heard for 5s200ms
                        - agent a2 not heard for 5s200ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  65.23  people       are paged: app1: active region a is failed
+  65.23  people       are paged: Customers may be without app1: active region a is failed
+                       - waits for: your decision: nothing happens by itself
+                       - either: a has the newest data: it takes writes from now on
+                       - holdfast declare app1 --active a --reason INC-2
+                       - or: b has the newest data: it takes writes from now on
+                       - holdfast declare app1 --active b --reason INC-2
+                       - to see what the databases of each region are now:
+                       - holdfast agents
   70.00  WORLD        order declaration of app1 in b
   70.00  controller3  proposal 1700001065: app1 from a to b, declared by ada: writes are to go there
   70.00  ada          is told: app1 will be active in b when all earlier leases have ended (at most 12s242ms from now)

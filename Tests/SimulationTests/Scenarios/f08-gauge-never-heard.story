@@ -20,7 +20,13 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   45.41  controller1  failover of app1 to b held: data-loss: the loss is unknown: check ready has not reported how far b is behind; just after a start, ask again in a moment (accept it with --override unknown-loss)
-  45.41  people       are paged: app1: active region a is failed; failover held
+  45.41  people       are paged: Customers cannot use app1: active region a is failed; failover held
+                       - waits for: the hold to end, or your decision
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: it is unknown how many writes stay behind in a
+                       - holdfast failover app1 --override unknown-loss --reason INC-1
+                       - to see whether the standby tells how far it is behind:
+                       - holdfast objectives app1
   60.00  WORLD        order failover of app1 to b accepting 2m
   60.00  ada          is told: denied: data-loss: the loss is unknown: check ready has not reported how far b is behind; just after a start, ask again in a moment (accept it with --override unknown-loss)
   65.00  WORLD        order failover of app1 to b accepting unknown loss
@@ -49,7 +55,8 @@
   65.47  people       are told: app1 runs in b (app1-1, succeeded)
   68.30  customers    69 acknowledged writes of 34s of app1 are not in b
   68.30  customers    write app1 in b again, after 28s500ms without
-  81.11  people       are paged: app1: the loss of b would cost 42s980ms of writes now; the objective is 20s
+  81.11  people       are paged: Customers can use app1: the loss of b would cost 42s980ms of writes now; the objective is 20s
+                       - holdfast objectives app1
 
 held    expect app1 stays in a until 64s
 held    expect "held: data-loss: the loss is unknown" between 44s and 55s

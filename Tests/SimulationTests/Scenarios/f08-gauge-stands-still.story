@@ -12,7 +12,13 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.42  controller1  failover of app1 to b held: data-loss: would lose 44s of writes (measured 36s ago); the objective is 20s (to accept it: --accept-loss 2m)
-  40.42  people       are paged: app1: active region a is failed; failover held
+  40.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
+                       - waits for: the hold to end, or your decision
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: at most 44s of writes (measured 36s ago) stay behind in a; the plan allows 20s
+                       - holdfast failover app1 --accept-loss 2m --reason INC-1
+                       - to go on in b:
+                       - holdfast failover app1 --accept-loss 2m --reason INC-1
 
 held    expect app1 stays in a
 held    expect "held: data-loss: would lose" between 39s and 50s

@@ -13,7 +13,13 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.41  controller3  failover of app1 to b held: data-loss: would lose 43s of writes (measured 2s ago); the objective is 20s (to accept it: --accept-loss 2m)
-  40.42  people       are paged: app1: active region a is failed; failover held
+  40.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
+                       - waits for: the hold to end, or your decision
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: at most 43s of writes (measured 2s ago) stay behind in a; the plan allows 20s
+                       - holdfast failover app1 --accept-loss 2m --reason INC-1
+                       - to go on in b:
+                       - holdfast failover app1 --accept-loss 2m --reason INC-1
   60.00  WORLD        order failover of app1 to b
   60.00  ada          is told: denied: data-loss: would lose 1m3s of writes (measured 2s ago); the objective is 20s (to accept it: --accept-loss 3m)
   65.00  WORLD        order failover of app1 to b accepting 2m
@@ -41,8 +47,10 @@
   65.30  customers    61 acknowledged writes of 30s of app1 are not in b
   65.30  customers    write app1 in b again, after 30s500ms without
   65.37  b2           lets app1 be written in b
-  80.12  people       are paged: losing one more controller fences b
-  81.01  people       are paged: app1: the loss of b would cost 46s887ms of writes now; the objective is 20s
+  80.12  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
+  81.01  people       are paged: Customers can use app1: the loss of b would cost 46s887ms of writes now; the objective is 20s
+                       - holdfast objectives app1
 
 held    expect app1 stays in a until 64s
 held    expect "held: data-loss: would lose" between 39s and 55s

@@ -11,7 +11,13 @@
                        - agent a2: web down, 503
                        - b votes down: 2 of 2 agents see it down
                        - c abstains: checks not decided
-  19.72  people       are paged: app1: active region a is degraded
+  19.72  people       are paged: Customers cannot use app1: active region a is degraded
+                       - waits for: your decision: nothing happens by itself, since no scenario of the plan starts for this
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: at most 9s of writes (measured 2s ago) stay behind in a; the plan allows 1m
+                       - holdfast failover app1 --reason INC-1
+                       - to go on in b:
+                       - holdfast failover app1 --reason INC-1
   22.00  WORLD        over: break app1 in a for 3s
   22.30  customers    write app1 in a again, after 3s500ms without
   26.00  WORLD        break app1 in a for 3s

@@ -10,7 +10,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
   11.51  controller3  votes for proposal 1 of app1
@@ -65,7 +68,13 @@
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   50.32  controller1  failover of app1 to a held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.638Z; the next may begin at 2023-11-14T23:00:14.638Z; to fail over sooner: holdfast failover app1 --reason …
-  50.32  people       are paged: app1: active region b is failed; failover held
+  50.32  people       are paged: Customers cannot use app1: active region b is failed; failover held
+                       - waits for: the hold to end, or your decision
+                       - either: repair b, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in a: customers are served in about 4s, and at most 13s of writes (measured 1s ago) stay behind in b; the plan allows 1m
+                       - holdfast failover app1 --reason INC-2
+                       - to go on in a:
+                       - holdfast failover app1 --reason INC-2
   70.00  WORLD        order failover of app1 to a
   70.00  controller1  proposal 2: app1 from b to a, failover by ada: as ordered
   70.00  controller3  votes for proposal 2 of app1

@@ -6,7 +6,10 @@
                        - agent a2: web down, 503
                        - b votes down: 2 of 2 agents see it down
                        - c abstains: sees no other region up
-   9.72  people       are paged: app1: active region a is degraded
+   9.72  people       are paged: Customers cannot use app1: active region a is degraded
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   10.02  controller1  b is degraded for app1
                        - 2 of 2 agents report
                        - agent b1: web down, 503

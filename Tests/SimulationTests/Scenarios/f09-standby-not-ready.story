@@ -11,7 +11,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  failover of app1 to b held: readiness: checks of b are down: ready (accept it with --override readiness)
-  10.42  people       are paged: app1: active region a is failed; failover held
+  10.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   30.00  WORLD        over: unready app1 in b for 26s
   39.01  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   39.01  controller1  votes for proposal 1 of app1

@@ -181,7 +181,8 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.81  controller1  failover of app20 to b held: simultaneous-failovers: 5 applications are being moved; at most 5 may be at once
-  10.81  people       are paged: 20 applications: active region a is failed
+  10.81  people       are paged: Customers cannot use 20 applications: active region a is failed
+                       - holdfast status
   11.71  controller1  votes for proposal 1 of app5
   11.71  controller1  votes for proposal 1 of app2
   11.71  controller1  votes for proposal 1 of app1
@@ -601,11 +602,11 @@
   16.72  controller1  app20-1: dns begins, try 1
   16.72  people       are told: app16 runs in b (app16-1, succeeded)
   16.73  people       are told: app17 runs in b (app17-1, succeeded)
-  16.74  controller1  writes DNS: app20.example.com is 192.0.2.2, epoch 2
-  16.86  controller1  app20-1: dns succeeded: every authoritative server that can be reached answers the new values
-  16.86  controller1  app20-1: smoke begins, try 1
-  16.87  controller1  app20-1: smoke succeeded: http://app20.example.com/health answers as expected
-  16.87  controller1  app20-1 ended, succeeded: every step is done
+  16.73  controller1  writes DNS: app20.example.com is 192.0.2.2, epoch 2
+  16.85  controller1  app20-1: dns succeeded: every authoritative server that can be reached answers the new values
+  16.85  controller1  app20-1: smoke begins, try 1
+  16.86  controller1  app20-1: smoke succeeded: http://app20.example.com/health answers as expected
+  16.86  controller1  app20-1 ended, succeeded: every step is done
   16.87  people       are told: app20 runs in b (app20-1, succeeded)
   16.91  controller1  app18-1: dns succeeded: every authoritative server that can be reached answers the new values
   16.91  controller1  app18-1: smoke begins, try 1

@@ -10,7 +10,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
   11.51  controller3  votes for proposal 1 of app1
@@ -20,9 +23,27 @@
   11.51  controller1  app1-1: drain.a2 begins, try 1
   11.51  controller1  app1-1: drain.a1 failed: agent a1 of a is not connected
   11.51  controller1  app1-1: drain.a2 failed: agent a2 of a is not connected
-  11.52  people       are paged: app1-1: drain.a1 needs a person, and customers cannot use the application until then
+  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a1 needs a person
+                       - waits for: your decision: nothing happens by itself
+                       - either: retry: the step runs again, and the rest after it
+                       - holdfast executions retry app1-1 drain.a1 --reason INC-1
+                       - or: skip: the rest runs without what drain.a1 does
+                       - holdfast executions skip app1-1 drain.a1 --reason INC-1
+                       - or: abort: nothing more starts, and it does not go back to a; customers are not served until the move is finished
+                       - holdfast executions abort app1-1 --reason INC-1
+                       - to try it again, once the cause is repaired:
+                       - holdfast executions retry app1-1 drain.a1 --reason INC-1
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.52  people       are paged: app1-1: drain.a2 needs a person, and customers cannot use the application until then
+  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a2 needs a person
+                       - waits for: your decision: nothing happens by itself
+                       - either: retry: the step runs again, and the rest after it
+                       - holdfast executions retry app1-1 drain.a1 --reason INC-1
+                       - or: skip: the rest runs without what drain.a1 does
+                       - holdfast executions skip app1-1 drain.a1 --reason INC-1
+                       - or: abort: nothing more starts, and it does not go back to a; customers are not served until the move is finished
+                       - holdfast executions abort app1-1 --reason INC-1
+                       - to try it again, once the cause is repaired:
+                       - holdfast executions retry app1-1 drain.a1 --reason INC-1
   11.63  b1           lets app1 be written in b
   12.37  b2           lets app1 be written in b
   45.00  WORLD        order skip of app1
@@ -46,7 +67,7 @@
   45.44  controller1  app1-1: smoke begins, try 1
   45.45  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   45.45  controller1  app1-1 ended, succeededWithFailures: drain.a1 was skipped by ada: done by hand; drain.a2 was skipped by ada: done by hand
-  45.46  people       are told: resolved: app1-1: drain.a1 needs a person, and customers cannot use the application until then
+  45.46  people       are told: resolved: app1-1: drain.a1 needs a person
   45.46  people       are told: app1 runs in b (app1-1, but some steps failed)
   47.30  customers    1 acknowledged writes of 0s of app1 are not in b
   47.30  customers    write app1 in b again, after 42s500ms without

@@ -18,7 +18,16 @@
    9.35  b2           starts
    9.81  b2           lets app1 be written in b
   37.62  controller1  app1-1: deploy is in doubt: its answer was lost (b1 was restarted before the hook ended); inspection: interrupted on b1
-  37.62  people       are paged: app1-1: deploy needs a person, and customers cannot use the application until then
+  37.62  people       are paged: Customers cannot use app1: app1-1: deploy needs a person
+                       - waits for: your decision: nothing happens by itself
+                       - either: retry: the step runs again, and the rest after it
+                       - holdfast executions retry app1-1 deploy --reason INC-1
+                       - or: skip: the rest runs without what deploy does
+                       - holdfast executions skip app1-1 deploy --reason INC-1
+                       - or: abort: nothing more starts, and it does not go back to a; customers are not served until the move is finished
+                       - holdfast executions abort app1-1 --reason INC-1
+                       - to see what the step has done:
+                       - holdfast executions show app1-1
   40.00  WORLD        order skip of app1
   40.00  controller1  app1-1: deploy skipped by ada: done by hand
   40.00  controller1  app1-1: activate begins, try 1
@@ -35,7 +44,7 @@
   40.14  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   40.14  controller1  app1-1 ended, succeededWithFailures: deploy was skipped by ada: done by hand
   40.15  people       are told: app1 runs in b (app1-1, but some steps failed)
-  40.15  people       are told: resolved: app1-1: deploy needs a person, and customers cannot use the application until then
+  40.15  people       are told: resolved: app1-1: deploy needs a person
   41.30  customers    write app1 in b again, after 36s without
 
 held    expect app1 moves to b between 5s and 15s

@@ -14,7 +14,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   11.52  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  11.52  people       are paged: app1: active region a is failed
+  11.52  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - to see the evidence about a:
+                       - holdfast explain a
   11.52  controller2  votes for proposal 1 of app1
   11.53  controller3  votes for proposal 1 of app1
   11.53  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
@@ -38,10 +41,12 @@
   12.50  b2           lets app1 be written in b
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  26.62  people       are paged: losing one more controller fences b
+  26.62  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
   31.00  WORLD        over: freeze every agent of a for 25s
   35.00  WORLD        over: cut a from everything for 30s
-  35.01  people       are paged: no decisions possible
+  35.01  people       are paged: Customers may be without app1: no decisions possible
+                       - holdfast status
   35.11  controller2  a is unreachable for app1
                        - 0 of 2 agents report
                        - agent a1 not heard for 30s784ms

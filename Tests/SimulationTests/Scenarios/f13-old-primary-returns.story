@@ -12,7 +12,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   11.51  controller3  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
   11.52  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
@@ -36,7 +39,8 @@
   12.36  b2           lets app1 be written in b
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  26.62  people       are paged: losing one more controller fences b
+  26.62  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
   35.00  controller1  starts
   35.00  a1           starts
   35.00  a2           starts

@@ -16,7 +16,10 @@
   12.41  controller1  app1-1: rehearse is in doubt: scenario region-failure on verdict failed takes over while it ran
   12.41  controller1  app1-1 ended, aborted: scenario region-failure on verdict failed takes over; in doubt: rehearse
   12.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  12.42  people       are paged: app1: active region a is failed
+  12.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - to see the evidence about a:
+                       - holdfast explain a
   13.51  controller1  votes for proposal 1 of app1
   13.51  controller3  votes for proposal 1 of app1
   13.51  controller2  votes for proposal 1 of app1

@@ -23,13 +23,19 @@
   11.22  controller2  votes for proposal 2 of app1
   11.22  controller3  votes for proposal 2 of app1
   11.22  controller1  votes for proposal 2 of app1
-  11.22  people       are paged: app1: active region b is failed
+  11.22  people       are paged: Customers cannot use app1: active region b is failed
+                       - waits for: proof that b takes no more writes. Then Holdfast moves it to a by itself; it gives up in 59s
+                       - to see the evidence about b:
+                       - holdfast explain b
   11.22  controller1  epoch 3: app1 is active in a, by the votes of controller2, controller3
   11.22  controller1  app1-1: deploy is in doubt: epoch 3 took over from epoch 2 while it ran
   11.22  controller1  app1-1 ended, aborted: scenario region-failure on verdict failed takes over; in doubt: deploy
   11.22  controller1  app1-2: runbook region-failure begins (automatic, b to a, epoch 3)
   11.22  controller1  app1-2: deploy begins, try 1 on a1
-  11.23  people       are paged: app1-1 ended: aborted
+  11.23  people       are paged: Customers cannot use app1: app1-1 ended: aborted
+                       - waits for: deploy to end (try 1)
+                       - to watch it:
+                       - holdfast executions follow app1-2
   11.23  a1           runs deploy for app1-2
   11.23  people       are told: app1 moves to a, and loses at most 9s of writes (measured 2s ago)
   11.24  a1           lets app1 be written in a

@@ -34,7 +34,10 @@
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   23.22  controller1  proposal 2: app1 from b to a, scenario region-failure on verdict failed
-  23.22  people       are paged: app1: active region b is failed
+  23.22  people       are paged: Customers cannot use app1: active region b is failed
+                       - waits for: proof that b takes no more writes. Then Holdfast moves it to a by itself; it gives up in 59s
+                       - to see the evidence about b:
+                       - holdfast explain b
   24.91  controller1  votes for proposal 2 of app1
   24.91  controller3  votes for proposal 2 of app1
   24.91  controller2  votes for proposal 2 of app1

@@ -37,7 +37,14 @@
   40.00  controller3  starts
   40.00  WORLD        over: lose the control plane for 10s with a backup of 28s before
   40.02  controller1  leads, term 1700001045
-  43.11  people       are paged: app1: the control plane was restored; say which region is active
+  43.11  people       are paged: Customers cannot use app1: the control plane was restored; say which region is active
+                       - waits for: your decision: nothing happens by itself
+                       - either: a has the newest data: it takes writes from now on
+                       - holdfast declare app1 --active a --reason 'as advised'
+                       - or: b has the newest data: it takes writes from now on
+                       - holdfast declare app1 --active b --reason 'as advised'
+                       - to see what the databases of each region are now:
+                       - holdfast agents
   46.00  controller1  proposal 1700001045: app1 from a to b, declared by ada: writes go there
   46.00  ada          is told: app1 will be active in b when all earlier leases have ended (at most 12s242ms from now)
   52.00  ada          is told: that has been declared already: see holdfast status

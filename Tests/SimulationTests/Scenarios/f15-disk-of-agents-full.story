@@ -14,7 +14,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   11.51  controller3  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
   11.52  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
@@ -22,7 +25,16 @@
   11.52  controller2  app1-1: deploy begins, try 1 on b1
   11.52  controller2  app1-1: deploy refused: this agent cannot write its state to disk (agent b1)
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.53  people       are paged: app1-1: deploy needs a person, and customers cannot use the application until then
+  11.53  people       are paged: Customers cannot use app1: app1-1: deploy needs a person
+                       - waits for: your decision: nothing happens by itself
+                       - either: retry: the step runs again, and the rest after it
+                       - holdfast executions retry app1-1 deploy --reason INC-1
+                       - or: skip: the rest runs without what deploy does
+                       - holdfast executions skip app1-1 deploy --reason INC-1
+                       - or: abort: nothing more starts, and it does not go back to a; customers are not served until the move is finished
+                       - holdfast executions abort app1-1 --reason INC-1
+                       - to try it again, once the cause is repaired:
+                       - holdfast executions retry app1-1 deploy --reason INC-1
   14.45  b1           is gone
   15.36  b2           is gone
   15.45  b1           starts
@@ -69,10 +81,11 @@
   32.15  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   32.15  controller2  app1-1 ended, succeeded: every step is done
   32.16  people       are told: app1 runs in b (app1-1, succeeded)
-  32.16  people       are told: resolved: app1-1: deploy needs a person, and customers cannot use the application until then
+  32.16  people       are told: resolved: app1-1: deploy needs a person
   32.30  customers    1 acknowledged writes of 0s of app1 are not in b
   32.30  customers    write app1 in b again, after 27s500ms without
-  39.12  people       are paged: losing one more controller fences b
+  39.12  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
 
 held    expect "deploy refused: this agent cannot write its state to disk"
 held    expect a page about "deploy needs a person"

@@ -13,10 +13,16 @@
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  WORLD        freeze controller3 for 3s
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - to see the evidence about a:
+                       - holdfast explain a
   13.42  WORLD        over: freeze controller3 for 3s
   13.51  controller2  proposal 1 of app1 closed: a majority of the controllers no longer agrees on the verdict
-  13.52  people       are paged: app1: move from a to b given up
+  13.52  people       are paged: Customers cannot use app1: move from a to b given up
+                       - waits for: the scenario region-failure, which starts by itself
+                       - to see the evidence about a:
+                       - holdfast explain a
   18.43  controller2  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.619Z, 1 in a row were given up; the next may begin at 2023-11-14T22:30:24.713Z; to fail over sooner: holdfast failover app1 --reason …
   20.51  controller2  proposal 2: app1 from a to b, scenario region-failure on verdict failed
   20.52  controller2  votes for proposal 2 of app1
@@ -42,7 +48,8 @@
   22.67  people       are told: app1 runs in b (app1-1, succeeded)
   23.30  customers    1 acknowledged writes of 0s of app1 are not in b
   23.30  customers    write app1 in b again, after 18s500ms without
-  35.61  people       are paged: losing one more controller fences b
+  35.61  people       are paged: Customers can use app1: losing one more controller fences b
+                       - holdfast agents
 
 held    expect "closed: a majority of the controllers no longer agrees on the verdict" between 10s and 20s
 held    expect app1 moves to b between 15s and 35s

@@ -20,7 +20,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  40.42  people       are paged: app1: active region a is failed
+  40.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - to see the evidence about a:
+                       - holdfast explain a
   51.71  controller1  votes for proposal 1 of app1
   51.71  controller1  epoch 2: app1 is active in b, by the votes of controller1
   51.71  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)

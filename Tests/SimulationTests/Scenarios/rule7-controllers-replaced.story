@@ -18,7 +18,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   35.62  controller4  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  35.62  people       are paged: app1: active region a is failed
+  35.62  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - to see the evidence about a:
+                       - holdfast explain a
   36.91  controller3  votes for proposal 1 of app1
   36.91  controller4  votes for proposal 1 of app1
   36.91  controller2  votes for proposal 1 of app1

@@ -23,7 +23,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   77.47  controller3  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  77.48  people       are paged: app1: active region a is failed
+  77.48  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - to see the evidence about a:
+                       - holdfast explain a
   78.56  controller3  votes for proposal 1 of app1
   78.57  controller2  votes for proposal 1 of app1
   78.58  controller3  epoch 2: app1 is active in b, by the votes of controller2, controller3

@@ -10,7 +10,10 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   12.58  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  12.58  people       are paged: app1: active region a is failed
+  12.58  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m32s
+                       - to see the evidence about a:
+                       - holdfast explain a
   34.14  a2           fences app1 in a
   34.33  a1           fences app1 in a
   40.02  controller1  votes for proposal 1 of app1

@@ -9,7 +9,13 @@
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   12.41  controller1  failover of app1 to b held: freeze: frozen by ada: an audit
-  12.42  people       are paged: app1: active region a is failed; failover held
+  12.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
+                       - waits for: the hold to end, or your decision
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: at most 10s of writes (measured 2s ago) stay behind in a; the plan allows 1m
+                       - holdfast unfreeze app1 --reason INC-1
+                       - to end the freeze, and let it move to b:
+                       - holdfast unfreeze app1 --reason INC-1
   21.00  WORLD        over: break app1 in a for 14s
   21.30  customers    write app1 in a again, after 14s500ms without
   21.42  controller1  a is degraded for app1

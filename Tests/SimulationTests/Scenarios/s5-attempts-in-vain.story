@@ -11,32 +11,65 @@
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.41  WORLD        unready app1 in b for 5s
-  10.42  people       are paged: app1: active region a is failed
+  10.42  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m30s
+                       - to see the evidence about a:
+                       - holdfast explain a
   12.71  controller1  proposal 1 of app1 closed: readiness: checks of b are down: ready (accept it with --override readiness)
-  12.71  people       are paged: app1: move from a to b given up
+  12.71  people       are paged: Customers cannot use app1: move from a to b given up
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   12.72  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.638Z, 1 in a row were given up; the next may begin at 2023-11-14T22:30:23.932Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
-  12.72  people       are paged: app1: failover held
+  12.72  people       are paged: Customers cannot use app1: failover held
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   15.41  WORLD        over: unready app1 in b for 5s
   19.71  controller1  failover of app1 to b held: readiness: checks of b are down: ready, but pass again: try again in a moment (accept it with --override readiness)
-  19.71  people       are paged: app1: failover held
+  19.71  people       are paged: Customers cannot use app1: failover held
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   25.01  controller1  proposal 2: app1 from a to b, scenario region-failure on verdict failed
   25.01  WORLD        unready app1 in b for 5s
   28.71  controller1  proposal 2 of app1 closed: readiness: checks of b are down: ready (accept it with --override readiness)
-  28.71  people       are paged: app1: move from a to b given up
+  28.71  people       are paged: Customers cannot use app1: move from a to b given up
+                       - waits for: the scenario region-failure, which starts by itself
+                       - to see the evidence about a:
+                       - holdfast explain a
   28.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:29.232Z, 2 in a row were given up; the next may begin at 2023-11-14T22:30:39.932Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
-  28.72  people       are paged: app1: failover held
+  28.72  people       are paged: Customers cannot use app1: failover held
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   30.01  WORLD        over: unready app1 in b for 5s
   35.71  controller1  failover of app1 to b held: readiness: checks of b are down: ready, but pass again: try again in a moment (accept it with --override readiness)
-  35.71  people       are paged: app1: failover held
+  35.71  people       are paged: Customers cannot use app1: failover held
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   39.01  controller1  proposal 3: app1 from a to b, scenario region-failure on verdict failed
   39.01  WORLD        unready app1 in b for 5s
   42.71  controller1  proposal 3 of app1 closed: readiness: checks of b are down: ready (accept it with --override readiness)
   42.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:43.232Z, 3 in a row were given up; the next may begin at 2023-11-14T22:32:13.232Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
-  42.71  people       are paged: app1: move from a to b given up
-  42.72  people       are paged: app1: failover held
+  42.71  people       are paged: Customers cannot use app1: move from a to b given up
+                       - waits for: the scenario region-failure, which starts by itself
+                       - to see the evidence about a:
+                       - holdfast explain a
+  42.72  people       are paged: Customers cannot use app1: failover held
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
   44.01  WORLD        over: unready app1 in b for 5s
   53.01  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:43.232Z, 3 in a row were given up; the next may begin at 2023-11-14T22:32:13.232Z; to fail over sooner: holdfast failover app1 --reason …
-  53.01  people       are paged: app1: failover held
+  53.01  people       are paged: Customers cannot use app1: failover held
+                       - waits for: the hold to end, or your decision
+                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - or: go on in b: at most 1m52s of writes (measured 1s ago) stay behind in a; the plan allows 5m
+                       - holdfast failover app1 --reason INC-1
+                       - to go on in b:
+                       - holdfast failover app1 --reason INC-1
  129.01  controller1  proposal 4: app1 from a to b, scenario region-failure on verdict failed
  129.01  controller1  votes for proposal 4 of app1
  129.01  controller3  votes for proposal 4 of app1

@@ -72,10 +72,11 @@ extension Recovery {
 
     /// Why what agents have reported does not tell yet whether a failover would succeed; `nil` if it does.
     private func doubt(about state: ApplicationState, to target: RegionID?) -> String? {
-        guard member.hasHeardEverybody(state.plan.detection) else {
-            return "\(settings.id) has just begun to lead, and some agents may not have reported yet"
-        }
         let detection = state.plan.detection
+        guard now.instant - (member.leadsSince ?? member.startedAt) >= detection.silenceAfter + detection.confirm else {
+            return
+                "\(settings.id) has just \(isLeader ? "begun to lead" : "started"), and some agents may not have reported yet"
+        }
         let slowest = state.plan.checks.filter(\.isVantageCritical).map { $0.every + $0.timeout }.max() ?? .zero
         let plansSince = watch.verdicts.plansSince[state.plan.application] ?? .boot
         guard now.instant - plansSince >= detection.silenceAfter + detection.confirm + slowest else {

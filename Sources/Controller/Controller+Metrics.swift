@@ -1,0 +1,44 @@
+import Decision
+import Domain
+import Ports
+
+/// What this process has counted since it started.
+struct Tally: Sendable {
+    var elections = 0
+    var commits = Histogram(bounds: [5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000].map { .milliseconds($0) })
+    var failedMessages: [ChannelID: Int] = [:]
+}
+
+extension Controller: MetricsDesk {
+    package var hasStarted: Bool { machine != nil }
+    package var leadsForCertain: Bool { machine?.leadsForCertain ?? false }
+
+    /// From a copy and beside the actor, which has agents to answer.
+    package nonisolated func metrics() async -> Metrics {
+        let machine = await machine
+        let tally = await tally
+        var metrics = machine?.measures ?? ControllerMachine.measuresBeforeStart
+        let labels: Metrics.Labels = [
+            "controller": settings.id.rawValue, "region": settings.region.rawValue, "version": ProgramVersion.text,
+        ]
+        metrics.gauge("controller_info", "Which controller this is.", labels, 1)
+        metrics.counter("controller_elections_total", "The elections that this process has won.", [:], tally.elections)
+        metrics.histogram(
+            "controller_commit_seconds",
+            "How long the store took for records of this process.",
+            tally.commits
+        )
+        // A series that begins with its first failure would show no increase.
+        let plans = machine?.cluster.applications.values.map(\.plan.communications) ?? []
+        for channel in Set(plans.flatMap(\.channels).map(\.id) + tally.failedMessages.keys).sorted() {
+            let count = tally.failedMessages[channel, default: 0]
+            metrics.counter(
+                "messages_failed_total",
+                "Tries to tell people that have failed.",
+                ["channel": channel.rawValue],
+                count
+            )
+        }
+        return metrics
+    }
+}

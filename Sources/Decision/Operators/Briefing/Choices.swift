@@ -1,0 +1,128 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// What people can do, and what each side costs. A failover is offered only where the gates would let it pass as it is written.
+extension Briefer {
+    /// Adds the two sides of leaving the active region, or why it cannot be left.
+    func offerFailover(in briefing: inout Briefing, isHeld: Bool) {
+        let targets = state.plan.targets(from: active)
+        let judged = targets.map { target in
+            let cause = FailoverCause.failover(OperatorOrder(by: "", reason: ""))
+            let intent = Recovery.Intent(application: application, cause: cause, target: target)
+            return (target: target, denials: recovery.bestTarget(for: intent).denials)
+        }
+        let open = judged.filter { $0.denials.allSatisfy { [.freeze, .dataLoss].contains($0.gate) } }
+        guard let (target, denials) = open.min(by: { $0.denials.count < $1.denials.count }) else {
+            guard let (target, denials) = judged.first else { return }
+            briefing.wrong += denials.map { isHeld ? "held: \($0)" : "it cannot move: \($0)" }
+            briefing.waitsFor = "a repair of \(active), or of what keeps \(target) from taking over"
+            briefing.next = renewal ?? Briefing.Next("to see what a failover lacks", "holdfast ready \(application)")
+            return
+        }
+        let gates = denials.map(\.gate)
+        var going: Briefing.Next
+        var text = cost(ofMovingTo: target)
+        if gates.contains(.freeze) {
+            // A failover by a scenario passes more gates than one by a person.
+            let movesThen = isHeld && recovery.moves.denials(of: state).map(\.gate) == [.freeze]
+            going = unfreezing(movesThen ? "and let it move to \(target)" : "before anything can move")
+            if !movesThen { text = "end the freeze, and look again; then you can \(text)" }
+        } else {
+            let options =
+                (targets.count > 1 ? ["--to \(target)"] : []) + (gates.isEmpty ? [] : [acceptance(in: target)])
+            let words = ["holdfast failover \(application)"] + options + ["--reason …"]
+            going = Briefing.Next("to go on in \(target)", words.joined(separator: " "))
+        }
+        briefing.choices = [
+            Briefing.Choice("repair \(active), or wait for it: nothing is lost, and the trouble lasts until then"),
+            Briefing.Choice(text, command: going.command),
+        ]
+        // A wrong failover is worse than a late one: people look first where customers may be served, or any amount may be lost.
+        if gates == [.dataLoss], recovery.loss(in: target, state) == nil {
+            going = Briefing.Next(
+                "to see whether the standby tells how far it is behind",
+                "holdfast objectives \(application)"
+            )
+        }
+        briefing.next = renewal ?? (service == .notServed ? going : briefing.next)
+    }
+
+    func unfreezing(_ condition: String) -> Briefing.Next {
+        let scope = state.freeze?.isInForce(at: now.wall) == true ? "" : " of all applications"
+        return Briefing.Next("to end the freeze\(scope), \(condition)", state.unfreezing(at: now.wall))
+    }
+
+    private func acceptance(in target: RegionID) -> String {
+        recovery.loss(in: target, state).map { "--accept-loss \($0.loss.withRoom)" }
+            ?? "--override \(GateOverride.unknownLoss.rawValue)"
+    }
+
+    /// Where an agent of the active region is missing only for its certificate.
+    var renewal: Briefing.Next? {
+        recovery.people.firstRenewal(in: active).map {
+            Briefing.Next("to renew the agent's certificate, where you keep the folder pki", $0)
+        }
+    }
+
+    /// The first command that repairs something, or else the first that shows more.
+    func remedy(among obstacles: [ReadinessView.Obstacle]) -> Briefing.Next? {
+        let remedies = obstacles.compactMap(\.remedy)
+        let repairs = remedies.compactMap { remedy -> Briefing.Next? in
+            guard let colon = remedy.firstRange(of: ": holdfast")?.lowerBound else {
+                return remedy.hasPrefix("holdfast ") && remedy.contains("--reason")
+                    ? Briefing.Next("to fix it", remedy) : nil
+            }
+            return Briefing.Next(String(remedy[..<colon]), String(remedy[colon...].dropFirst(2)))
+        }
+        return repairs.first ?? remedies.first { $0.hasPrefix("holdfast ") }.map { Briefing.Next("to see why", $0) }
+    }
+
+    // MARK: Costs
+
+    private func cost(ofMovingTo target: RegionID) -> String {
+        let time = recovery.people.measuredRunbook(of: state.plan).map {
+            "customers are served in about \($0.roundedUp.text)"
+        }
+        let allowed = state.plan.objectives.rpo.map { "; the plan allows \($0.text)" } ?? ""
+        let loss =
+            recovery.loss(in: target, state).map { "at most \($0.summary) stay behind in \(active)\(allowed)" }
+            ?? (state.plan.mayLoseWrites ? "it is unknown how many writes stay behind in \(active)" : nil)
+        let costs = [time, loss].compactMap(\.self).joined(separator: ", and ")
+        return "go on in \(target)\(costs.isEmpty ? "" : ": \(costs)")"
+    }
+
+    /// What yes and no do; `nil` for a question that no recovery waits for.
+    func sides(of question: Question, besides drill: ExecutionID?) -> (yes: String, no: String)? {
+        switch question.subject {
+        case .scenario(let scenario, let target):
+            let yes = target == active ? "\(scenario) runs in \(active)" : cost(ofMovingTo: target)
+            return (yes, "nothing is lost, and the trouble lasts until \(active) is repaired")
+        case .step(let execution, let step):
+            guard execution != drill else { return nil }
+            let rest = service == .served ? "" : ", and the trouble lasts until a person decides otherwise"
+            return ("\(execution) goes on", "the step \(step) fails\(rest)")
+        case .announcement, .drill: return nil
+        }
+    }
+
+    func cost(ofSkipping step: Step, in header: ExecutionHeader) -> String {
+        if step.action.controllerStep == .dnsFailover {
+            return "DNS points to \(header.source) until it is repaired, or you change it yourself"
+        }
+        if step.action.controllerStep == .httpVerify {
+            return "the rest runs, though the application did not answer as it should"
+        }
+        return switch step.action.agentStep {
+        case .postgres(.promote): "the database takes no writes unless you have promoted it yourself"
+        case .postgres(.fence): "writes that the old database takes from now on are lost"
+        case _: "the rest runs without what \(step.id) does"
+        }
+    }
+
+    func cost(ofAborting header: ExecutionHeader) -> String {
+        guard header.isMove else { return "nothing more starts, and \(application) stays in \(active)" }
+        let rest = state.assignment.isActivated ? "" : "; customers are not served until the move is finished"
+        return "nothing more starts, and it does not go back to \(header.source)\(rest)"
+    }
+}

@@ -1,0 +1,85 @@
+import Domain
+
+// Two people may have the plan's file, and one of them an older copy: the person who applies a plan hears what it takes away.
+extension ApplicationState {
+    /// Which parts of the plan differ, in words.
+    func changes(by new: Plan) -> String {
+        let isSame = [
+            ("priority", plan.priority == new.priority), ("objectives", plan.objectives == new.objectives),
+            ("regions", plan.regions == new.regions), ("fencing", plan.fencing == new.fencing),
+            ("detection", plan.detection == new.detection), ("checks", plan.checks == new.checks),
+            ("dns", plan.dns == new.dns),
+            ("scenarios", plan.scenarios == new.scenarios), ("drills", plan.drills == new.drills),
+            ("communications", plan.communications == new.communications), ("reviews", plan.reviews == new.reviews),
+        ]
+        let changed = isSame.filter { !$0.1 }.map(\.0).joined(separator: ", ")
+        return changed.isEmpty ? "it is the same as version \(planVersion)" : "it changes: \(changed)"
+    }
+
+    /// What the plan in force has and the new one lacks, in words; `nil` if there is nothing.
+    func removals(by new: Plan) -> String? {
+        let kept = Set(new.parts(withStepsOf: new))
+        let gone = plan.parts(withStepsOf: new).filter { !kept.contains($0) }
+        guard !gone.isEmpty else { return nil }
+        let more = gone.count > Self.mostNamed ? ", and \(gone.count - Self.mostNamed) more" : ""
+        let names = gone.prefix(Self.mostNamed).joined(separator: ", ")
+        return "it removes from version \(planVersion), which \(author) applied: \(names)\(more)"
+    }
+
+    private static let mostNamed = 20
+}
+
+extension Plan {
+    /// How a recovery would be worse by the new plan, each as the end of a sentence about that.
+    func harms(by new: Plan) -> [String] {
+        let kept = Set(new.safeguards)
+        let isLooser = objectives.rpo.map { old in new.objectives.rpo.map { $0 > old } ?? true } ?? false
+        return safeguards.unique.filter { !kept.contains($0) }.map { "no longer \($0)" }
+            + (isLooser ? ["allows more loss than the rpo of \(objectives.rpo?.text ?? "")"] : [])
+    }
+
+    /// What a failover does for data and customers by this plan, under whatever names.
+    private var safeguards: [String] {
+        let failovers = scenarios.filter { $0.movesRegion && !$0.when.verdicts.isEmpty }
+        let actions = (failovers.isEmpty ? scenarios.filter(\.movesRegion) : failovers).flatMap(\.runbook).map(\.action)
+        let steps = actions.compactMap { action -> String? in
+            let database = action.with["database"]?.scalarText ?? ""
+            if action.agentStep == .postgres(.promote) { return "promotes the database \(database)" }
+            if action.agentStep == .postgres(.fence) { return "fences the database \(database)" }
+            if action.controllerStep == .dnsFailover { return "changes DNS" }
+            return action.hook.map { "runs \($0)" }
+        }
+        let kinds: [[String]] = [
+            failovers.isEmpty ? [] : ["fails over when a region is lost"],
+            fencing == .lease ? ["fences by leases"] : [],
+            measuresLoss ? ["measures the loss"] : [],
+            regions.filter { $0.role != .witness }.map { "can move to \($0.id)" },
+            steps,
+            dns.flatMap(\.records).map { "moves \($0.name) \($0.type.rawValue)" },
+        ]
+        return kinds.flatMap { $0 }
+    }
+
+    /// All that has a name in it. Steps count only in scenarios that the other plan has too: one that is gone is said once.
+    fileprivate func parts(withStepsOf other: Plan) -> [String] {
+        let steps = scenarios.filter { other.scenario($0.id) != nil }.flatMap { scenario in
+            scenario.runbook.map { "step \($0.id) of \(scenario.id)" }
+        }
+        let kinds: [[String]] = [
+            objectives.rpo == nil ? [] : ["the rpo"],
+            objectives.rto == nil ? [] : ["the rto"],
+            regions.map { "region \($0.id)" },
+            checks.map { "check \($0.id)" },
+            dns.flatMap(\.records).map { "record \($0.name) \($0.type.rawValue)" },
+            scenarios.map { "scenario \($0.id)" },
+            steps,
+            drills.map { "drill \($0.id)" },
+            communications.channels.map { "channel \($0.id)" },
+            communications.contacts.map { "contact \($0.id)" },
+            communications.announcements.map { "announcement on \($0.channel)" },
+            communications.onCall == nil ? [] : ["on_call"],
+            communications.escalation.isEmpty ? [] : ["escalation"],
+        ]
+        return kinds.flatMap { $0 }
+    }
+}

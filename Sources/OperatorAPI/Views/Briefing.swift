@@ -1,0 +1,123 @@
+import Domain
+
+/// All that a person needs who is woken for an application: what is wrong and since when, what Holdfast did and why, what it waits
+/// for, what each choice costs, and what to type. `holdfast status`, pages and the links in them show the same.
+package struct Briefing: Hashable, Codable, Sendable {
+    /// Whether customers can use the application, the worst first.
+    package enum Service: String, Hashable, Codable, Sendable, CaseIterable {
+        case notServed
+        /// Something speaks against it, or too little is known.
+        case unknown
+        case served
+    }
+
+    /// What people have to do, the most urgent first.
+    package enum Need: String, Hashable, Codable, Sendable, CaseIterable {
+        /// Nothing goes on until a person acts.
+        case action
+        /// It goes on by itself.
+        case patience
+        /// Something is to be repaired before it is needed.
+        case repair
+        case nothing
+    }
+
+    /// Something that was done.
+    package struct Deed: Hashable, Codable, Sendable {
+        package var at: Timestamp
+        package var text: String
+
+        package init(at time: Timestamp, _ text: String) { (at, self.text) = (time, text) }
+    }
+
+    /// One side of a choice.
+    package struct Choice: Hashable, Codable, Sendable {
+        /// What it does, and what that costs.
+        package var text: String
+        /// `nil` where there is nothing to type, as for waiting.
+        package var command: String?
+
+        package init(_ text: String, command: String? = nil) { (self.text, self.command) = (text, command) }
+    }
+
+    /// One whole command.
+    package struct Next: Hashable, Codable, Sendable {
+        /// Such as `to go on in us-west-2`.
+        package var purpose: String
+        package var command: String
+
+        package init(_ purpose: String, _ command: String) { (self.purpose, self.command) = (purpose, command) }
+
+        package static let controllers = Next("to see which controllers are there", "holdfast controllers")
+        package static let agents = Next("to see what the agents report", "holdfast agents")
+
+        package static let lineCount = 2
+        /// The command has a line of its own, so that it can be copied.
+        package var lines: [String] { ["\(purpose):", command] }
+    }
+
+    package var service: Service
+    package var need: Need
+    /// Its first words say whether customers can use the application.
+    package var headline: String
+    /// Since when customers may be without it.
+    package var since: Timestamp?
+    package var wrong: [String] = []
+    /// The oldest first.
+    package var did: [Deed] = []
+    package var waitsFor: String?
+    package var choices: [Choice] = []
+    package var next: Next
+
+    package init(_ service: Service, _ need: Need, headline: String, next: Next) {
+        (self.service, self.need, self.headline, self.next) = (service, need, headline, next)
+    }
+
+    /// The lower, the sooner people should read it.
+    package var rank: Int {
+        (Service.allCases.firstIndex(of: service) ?? 0) * Need.allCases.count
+            + (Need.allCases.firstIndex(of: need) ?? 0)
+    }
+
+    /// All between the headline and the command; `label` is empty where a row goes on with the one before.
+    package func rows(at now: Timestamp) -> [(label: String, text: String)] {
+        let times = TimeText(now: now)
+        let sides = choices.enumerated().map { index, choice in
+            (index == 0 ? "either" : "or", [choice.text] + [choice.command].compactMap(\.self))
+        }
+        let groups =
+            [
+                ("since", [since.map(times.both)].compactMap(\.self)), ("wrong", wrong),
+                ("done", did.map { "\(times.clock($0.at)) \($0.text)" }), ("waits for", [waitsFor].compactMap(\.self)),
+            ] + sides
+        return groups.flatMap { label, texts in texts.enumerated().map { ($0 == 0 ? label : "", $1) } }
+    }
+}
+
+extension Briefing.Service {
+    /// The first words about some applications.
+    package func words(about names: String) -> String {
+        switch self {
+        case .served: "Customers can use \(names)"
+        case .unknown: "Customers may be without \(names)"
+        case .notServed: "Customers cannot use \(names)"
+        }
+    }
+
+    /// The worst of several, and the applications that have it; `nil` for none.
+    package static func worst(
+        of services: [(application: ApplicationID, service: Self)]
+    ) -> (service: Self, applications: [ApplicationID])? {
+        allCases.lazy.map { worst in (worst, services.filter { $0.service == worst }.map(\.application)) }
+            .first { !$0.1.isEmpty }
+    }
+}
+
+extension [ApplicationID] {
+    /// Their names, or how many they are where names would hide the rest of a line.
+    package var names: String {
+        count > Self.mostNames ? "\(count) applications" : map(\.rawValue).joined(separator: ", ")
+    }
+
+    private static var mostNames: Int { 3 }
+}

@@ -1,0 +1,85 @@
+import Domain
+import HTTP
+import NIOCore
+import Ports
+
+/// A controller's port for monitoring systems: `/metrics`, `/healthz` and `/leader` (handbook, 4.4).
+package struct MetricsServer: Sendable {
+    private let server: WebServer
+
+    /// - Parameters:
+    ///   - host: an IP address of this host; loopback, unless other hosts ask.
+    ///   - port: 0 for any free one.
+    ///   - desk: the controller.
+    ///   - own: adds what only the program knows.
+    /// - Returns: the server, which runs until it is closed.
+    /// - Throws: ``PortError`` when the port cannot be used.
+    package static func listen(
+        host: String,
+        port: Int,
+        desk: any MetricsDesk,
+        own: @escaping @Sendable (inout Metrics) -> Void
+    ) async throws(PortError) -> MetricsServer {
+        let pages = Pages(desk: desk, own: own)
+        do throws(ListeningFailure) {
+            let server = try await WebServer.listen(
+                host: host,
+                port: port,
+                mostConnections: mostConnections,
+                longestBody: longestBody
+            ) { request, loop in loop.makeFutureWithTask { await pages.answer(to: request) } }
+            return MetricsServer(server: server)
+        } catch {
+            throw PortError(.unavailable, "status_listen: cannot listen on \(host):\(port): \(error)")
+        }
+    }
+
+    package var port: Int { server.port }
+
+    package func close() async { await server.close() }
+
+    /// Monitoring comes from a few places.
+    private static let mostConnections = 64
+    /// Requests here need no body.
+    private static let longestBody = 4096
+}
+
+private actor Pages {
+    private let desk: any MetricsDesk
+    private let own: @Sendable (inout Metrics) -> Void
+    /// Those who ask meanwhile get the same answer: however many ask, measuring takes one processor at most.
+    private var measuring: Task<Metrics, Never>?
+
+    init(desk: any MetricsDesk, own: @escaping @Sendable (inout Metrics) -> Void) {
+        (self.desk, self.own) = (desk, own)
+    }
+
+    func answer(to request: WebServer.Request) async -> WebServer.Reply {
+        guard ["GET", "HEAD"].contains(request.method) else {
+            return WebServer.Reply(status: 405, headers: ["allow": "GET, HEAD"], body: "only GET and HEAD\n")
+        }
+        switch request.target.prefix(while: { $0 != "?" }) {
+        case "/metrics":
+            return WebServer.Reply(status: 200, contentType: Metrics.contentType, body: await measure().text)
+        case "/healthz": return Self.reply(await desk.hasStarted, "ok", else: "the controller is starting")
+        case "/leader": return Self.reply(await desk.leadsForCertain, "leads", else: "does not lead")
+        case _: return WebServer.Reply(status: 404, body: "there are /metrics, /healthz, /leader\n")
+        }
+    }
+
+    private func measure() async -> Metrics {
+        if let measuring { return await measuring.value }
+        let task = Task { [desk, own] in
+            var metrics = await desk.metrics()
+            own(&metrics)
+            return metrics
+        }
+        measuring = task
+        defer { measuring = nil }
+        return await task.value
+    }
+
+    private static func reply(_ isSo: Bool, _ yes: String, else no: String) -> WebServer.Reply {
+        WebServer.Reply(status: isSo ? 200 : 503, body: (isSo ? yes : no) + "\n")
+    }
+}

@@ -1,0 +1,164 @@
+import Decision
+import Domain
+import OperatorAPI
+import TestSupport
+import Testing
+
+/// Whoever is woken reads whether customers are served, why not, and what to type.
+@Suite struct BriefingTests {
+    @Test(arguments: Trouble.all)
+    func pagesAndStatusSayWhatWasReviewed(trouble: Trouble) throws {
+        let cluster = trouble.lived()
+        let briefing = try #require(cluster.briefing)
+        #expect(briefing.service == trouble.service)
+        let status =
+            [briefing.headline] + briefing.rows(at: cluster.wall).map { "\($0.label)\t\($0.text)" }
+            + briefing.next.lines
+        let pages = cluster.shown.map { [$0.title] + $0.details }
+        for text in pages + [status] {
+            #expect(text.first?.hasPrefix("Customers ") == true, "\(text)")
+            #expect(text.last?.wholeMatch(of: /holdfast [ a-zA-Z0-9'-]+/) != nil, "\(text)")
+        }
+        let texts = pages.map { ["PAGE"] + $0 } + [["STATUS"] + status]
+        let name = trouble.testDescription.replacing(",", with: "").replacing(" ", with: "-")
+        try Golden(below: "Briefings").check(
+            texts.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n"),
+            against: "\(name).txt"
+        )
+    }
+
+    @Test(arguments: Trouble.all.filter(\.isEndedByItsCommand))
+    func lastLineDoesWhatItPromises(trouble: Trouble) throws {
+        let cluster = trouble.lived()
+        let command = try #require(cluster.briefing?.next.command)
+        let answer = cluster.ask(try Self.order(command))
+        cluster.run(for: .seconds(30))
+        #expect(cluster.answers.last?.outcome == .done, "\(command): \(answer?.message ?? "")")
+        #expect(cluster.writableRegions == ["b"] && cluster.dnsRegion == "b")
+        #expect(cluster.briefing?.service == .served)
+    }
+
+    /// What the command line makes of it.
+    private static func order(_ command: String) throws -> OperatorCommand {
+        let words = command.split(separator: " ").map(String.init)
+        func value(of option: String) -> String? { words.firstIndex(of: option).map { words[$0 + 1] } }
+        switch words[1] {
+        case "approve": return .answer(QuestionID(words[2]), isApproved: true, reason: "")
+        case "unfreeze":
+            return .unfreeze(application: words[2] == "--reason" ? nil : ApplicationID(words[2]), reason: "")
+        case "executions":
+            try #require(words[2] == "retry")
+            return .retry(ExecutionID(words[3]), step: StepID(words[4]), reason: "")
+        case _:
+            try #require(words[1] == "failover")
+            var order = MoveOrder(kind: .failover, application: ApplicationID(words[2]), target: nil, reason: "")
+            order.target = value(of: "--to").map { RegionID($0) }
+            order.acceptedLoss = value(of: "--accept-loss").flatMap { Duration(text: $0) }
+            return .move(order)
+        }
+    }
+
+    /// The writes of the old region end before its verdict changes, and those of the new one begin before names lead there.
+    @Test func customersAreNeverSaidToBeServedDuringAMove() throws {
+        let cluster = Cluster.healthy()
+        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "patch")))
+        var looks = 0
+        while cluster.dnsRegion != "b" {
+            #expect(cluster.briefing?.service != .served)
+            looks += 1
+            try #require(looks < 1000)
+            cluster.run(for: .milliseconds(20))
+        }
+        cluster.run(for: .seconds(20))
+        #expect(looks > 5 && cluster.briefing?.service == .served)
+    }
+
+    @Test func noFailoverIsOfferedToARegionThatCannotTakeOver() throws {
+        let cluster = Cluster.healthy()
+        cluster.unready = ["b"]
+        cluster.kill("a")
+        cluster.run(for: .seconds(60))
+        let briefing = try #require(cluster.briefing)
+        #expect(briefing.choices.isEmpty && briefing.next.command == "holdfast ready app")
+    }
+
+    @Test func pageThatAsksAboutCustomersDoesNotEndWithTheFailover() throws {
+        var plan = Plan.example(mode: .approval)
+        plan.communications.channels.append(Channel(id: "news", uses: "statuspage"))
+        var announcement = Announcement(channel: "news", text: "We are down.", over: "We are back.")
+        announcement.needsApproval = true
+        plan.communications.announcements = [announcement]
+        let cluster = Cluster.healthy(plan)
+        cluster.kill("a")
+        cluster.run(for: .seconds(60))
+        let questions = cluster.controller.cluster.questions.values.map(\.question)
+        #expect(questions.count == 2)
+        for question in questions {
+            let page = try #require(cluster.shown.first { $0.title.contains(question.text) })
+            #expect(page.details.last == "holdfast approve \(question.id)")
+        }
+    }
+
+    @Test func lossIsCountedWithoutTheTestsOfAgents() throws {
+        let cluster = Cluster.healthy(.measured())
+        cluster.write(transactions: 300, behind: 5)
+        guard case .objectives(let views)? = cluster.ask(.objectives)?.body else { throw CancellationError() }
+        #expect(views.first?.targets.first?.loss?.transactions == 300)
+    }
+
+    @Test func whatAStandbyHasNotReportedYetIsNotCountedAsLost() {
+        var samples = SourceSamples()
+        func at(_ seconds: Int) -> Instant { Instant(sinceBoot: .seconds(seconds)) }
+        for second in 1...3 {
+            let seen = Observation(
+                outcome: .passed,
+                summary: "",
+                took: .zero,
+                figures: ["transactions": Double(second * 10)]
+            )
+            samples.note(end: LogPosition(bytes: UInt64(second)), at: at(second), timeline: 1, counts: .init(seen))
+        }
+        #expect(samples.counts(after: LogPosition(bytes: 1), until: at(1))?.all == 0)
+        #expect(samples.counts(after: LogPosition(bytes: 1), until: at(3))?.all == 20)
+    }
+
+    @Test func stoppedStandbyIsPagedOnceUntilItFollowsAgain() throws {
+        let cluster = Cluster.healthy(.measured())
+        func count(_ severity: Notification.Severity) -> Int {
+            cluster.pages.count { $0.severity == severity && $0.title.contains("b gets no writes from a") }
+        }
+        cluster.gauges = ["a": 0, "b": 0]
+        cluster.logs["b"] = [.stopped: 1]
+        cluster.run(for: .seconds(25))
+        #expect(count(.page) == 0, "its source may just be restarted")
+        cluster.run(for: .seconds(60))
+        cluster.restartController()
+        cluster.run(for: .seconds(60))
+        #expect(count(.page) == 1 && count(.resolved) == 0)
+        cluster.logs = [:]
+        _ = try #require(cluster.run(atMost: .seconds(5)) { count(.resolved) == 1 })
+    }
+
+    @Test func standbyOfALostRegionIsNoPageOfItsOwn() {
+        let cluster = Cluster.healthy(.measured(mode: .approval))
+        cluster.gauges = ["a": 0, "b": 0]
+        cluster.kill("a")
+        cluster.logs["b"] = [.stopped: 1]
+        cluster.run(for: .seconds(90))
+        #expect(!cluster.pages.contains { $0.title.contains("gets no writes") })
+    }
+
+    @Test func pageBehindALinkSaysHowItStandsNow() throws {
+        let cluster = Cluster.healthy(.example(mode: .approval))
+        cluster.kill("a")
+        cluster.run(for: .seconds(30))
+        func lines() -> [String] { cluster.controller.briefingBehindLink(to: "INC-1", on: "ops") }
+        #expect(
+            lines().first?.hasPrefix("Customers cannot use app: ") == true && lines().last == "holdfast approve Q-1",
+            "\(lines())"
+        )
+        _ = cluster.ask(.answer("Q-1", isApproved: true, reason: ""))
+        cluster.run(for: .seconds(30))
+        #expect(lines().first?.hasPrefix("Customers can use app: ") == true, "\(lines())")
+    }
+}
