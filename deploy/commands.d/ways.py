@@ -68,7 +68,7 @@ NOT_RUN = {
     "deploy/prove": "it runs this",
     "deploy/package": "deploy/package.d/test --from-clone runs it",
     "deploy/end-to-end": "deploy/prove runs all scenarios",
-    "deploy/habits": "deploy/prove runs thirty worlds",
+    "deploy/habits": "deploy/prove runs thirty worlds, and all troubles",
     "deploy/lab test": "deploy/prove runs all scenarios",
     "holdfast break-glass": "two_operators_break_the_glass_without_a_majority does it, with a controller that is stopped",
     "holdfast controllers add": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",

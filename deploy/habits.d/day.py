@@ -10,6 +10,7 @@ import re
 import shutil
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import rules
@@ -70,16 +71,19 @@ class Day:
         self.moment("outline")
         self.company.install_hosts()
         self.moment("hosts")
-        self.company.create_servers()
-        self.moment("servers")
-        self.servers.start_primary()
-        self.moment("database")
-        self.servers.copy()
+        self.make_servers()
         with by_rule(3):
             self.company.draft_files()
         self.moment("files")
         with by_rule(3):
             self.company.start()
+
+    def make_servers(self) -> None:
+        self.company.create_servers()
+        self.moment("servers")
+        self.servers.start_primary()
+        self.moment("database")
+        self.servers.copy()
 
     @property
     def active(self) -> Host:
@@ -229,7 +233,7 @@ class Day:
         self.read_pages()
 
 
-def main() -> None:
+def main(live: Callable[[Company, list[str]], dict[str, str] | None]) -> None:
     if os.getppid() != 1 or run("ip", "-oneline", "link", "show", "up"):
         sys.exit("a day would change this machine unless it has namespaces of its own: run deploy/habits")
     binaries, directory = map(Path, sys.argv[1:3])
@@ -239,7 +243,7 @@ def main() -> None:
     company = Company(binaries, disks, diary)
     outcome: dict[str, object] = {}
     try:
-        Day(company, sys.argv[3:]).live()
+        outcome |= live(company, sys.argv[3:]) or {}
     except Broken as broken:
         outcome = {"rule": broken.rule, "reason": str(broken)}
     except Unavailable as lack:
@@ -255,4 +259,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    main()
+    main(lambda company, habits: Day(company, habits).live())

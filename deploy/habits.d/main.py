@@ -1,6 +1,7 @@
 """Draws worlds, has each live its day, and shrinks those that break a rule; deploy/habits starts this."""
 
 import argparse
+import ast
 import json
 import secrets
 import shutil
@@ -36,17 +37,21 @@ class Outcome:
     reason: str = ""
     #: What this machine lacks for the world.
     lacks: str = ""
+    #: What people read in a night, and when.
+    read: str = ""
 
 
 class Swarm:
-    def __init__(self, binaries: str, shrinks: bool) -> None:
-        self.binaries, self.shrinks = binaries, shrinks
+    def __init__(self, binaries: str, shrinks: bool, are_nights: bool) -> None:
+        self.binaries, self.shrinks = binaries, shrinks and not are_nights
+        #: What lives a world, and the option that asks for it.
+        self.program, self.option = ("night.py", "--troubles") if are_nights else ("day.py", "--only")
         self.days: set[subprocess.Popen[str]] = set()
         self.is_over = False
 
     def live(self, name: str, habits: list[str]) -> Outcome:
         directory, began = Path(tempfile.mkdtemp(prefix="holdfast-habits-")), time.monotonic()
-        day = subprocess.Popen([*BOUND, PYTHON, "-B", HERE / "day.py", self.binaries, directory, *habits], text=True,
+        day = subprocess.Popen([*BOUND, PYTHON, "-B", HERE / self.program, self.binaries, directory, *habits], text=True,
                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         self.days.add(day)
         try:
@@ -76,12 +81,13 @@ class Swarm:
     def judge(self, name: str, habits: list[str]) -> Outcome:
         outcome = self.live(name, habits)
         state = "FAILED" if outcome.reason else "skipped" if outcome.lacks else "ok"
-        lines = [f"{state:<8}{outcome.seconds:5.0f} s  {name}: {', '.join(habits) or 'no habit'}", *outcome.lacks.splitlines()]
+        title = name if habits == [name] else f"{name}: {', '.join(habits) or 'no habit'}"
+        lines = [f"{state:<8}{outcome.seconds:5.0f} s  {title}", *outcome.lacks.splitlines(), *outcome.read.splitlines()]
         if outcome.reason:
             lines += [f"rule {outcome.rule}: {RULES[outcome.rule]}"] if outcome.rule else []
             fewest = self.shrink(name, outcome) if self.shrinks else habits
             lines += [*outcome.reason.splitlines(), f"its diary: {KEPT / name / 'diary'}"]
-            lines += [f"again: deploy/habits --only {' '.join(fewest)}"]
+            lines += [f"again: deploy/habits {self.option} {' '.join(fewest)}"]
         if not self.is_over:
             print("\n    ".join(lines), flush=True)
         return outcome
@@ -110,11 +116,24 @@ def habit_name(text: str) -> str:
     return name
 
 
+def troubles() -> list[str]:
+    """Without running them, as with habits."""
+    module = ast.parse((HERE / "troubles.py").read_text())
+    return [one.name for one in module.body if isinstance(one, ast.FunctionDef)]
+
+
+def trouble_name(text: str) -> str:
+    if text not in troubles():
+        raise argparse.ArgumentTypeError(f"there is no trouble {text}; there are {', '.join(troubles())}")
+    return text
+
+
 def arguments() -> argparse.Namespace:
     options = argparse.ArgumentParser(prog="deploy/habits")
     which = options.add_mutually_exclusive_group()
     which.add_argument("--list", action="store_true")
     which.add_argument("--only", nargs="*", type=habit_name, metavar="NAME")
+    which.add_argument("--troubles", nargs="*", type=trouble_name, metavar="NAME")
     which.add_argument("--seed", type=positive, metavar="N")
     options.add_argument("--runs", type=positive, default=1, metavar="N")
     options.add_argument("--at-once", type=positive, default=1, metavar="N")
@@ -133,11 +152,13 @@ def main() -> int:
     for number in signal.SIGTERM, signal.SIGHUP, signal.SIGINT:
         signal.signal(number, lambda number, _: sys.exit(128 + number))
     first = chosen.seed or 1 + secrets.randbelow(1_000_000)
-    if chosen.only is not None:
+    if chosen.troubles is not None:
+        worlds = {name: [name] for name in chosen.troubles or troubles()}
+    elif chosen.only is not None:
         worlds = {f"only-{number}": sorted(set(chosen.only)) for number in range(first, first + chosen.runs)}
     else:
         worlds = {f"seed-{seed}": draw(seed) for seed in range(first, first + chosen.runs)}
-    outcomes = Swarm(chosen.binaries, not chosen.no_shrink).run(worlds, chosen.at_once)
+    outcomes = Swarm(chosen.binaries, not chosen.no_shrink, chosen.troubles is not None).run(worlds, chosen.at_once)
     failed, skipped = sum(bool(one.reason) for one in outcomes), sum(bool(one.lacks) for one in outcomes)
     print(f"worlds: {len(outcomes) - failed - skipped} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
