@@ -63,6 +63,26 @@ import Testing
         )
     }
 
+    /// A yes would be followed by a refusal: the first sample of the new source is ahead of the one that there is of its standby.
+    @Test func readyIsNotKnownUntilBothSidesOfAMoveWereMeasured() throws {
+        let cluster = Cluster.healthy(.measured())
+        cluster.gauges = ["a": 0, "b": 0]
+        cluster.run(for: .seconds(5))
+        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "patch")))
+        _ = try #require(
+            cluster.run(atMost: .seconds(20)) { cluster.controller.cluster.executions["app-1"]?.ending != nil }
+        )
+        func ready() -> ReadinessView? {
+            if case .readiness(let views)? = cluster.ask(.ready)?.body { views.first } else { nil }
+        }
+        #expect(
+            ready()?.isReady == false && ready()?.doubt?.hasPrefix("it has just moved") == true,
+            "\(String(describing: ready()))"
+        )
+        cluster.run(for: .seconds(3))
+        #expect(ready()?.isReady == true)
+    }
+
     @Test(arguments: cases)
     private func whatReadySaysDeniesAPlannedMove(_ one: Case) throws {
         let cluster = Cluster.healthy(one.plan)

@@ -65,7 +65,7 @@ extension Recovery {
             active: state.assignment.region,
             target: target,
             obstacles: found.filter { doubt == nil || !$0.kind.restsOnReports }.map(\.view),
-            doubt: doubt,
+            doubt: doubt ?? (found.isEmpty ? self.doubt(afterMoveOf: state) : nil),
             notes: notes(about: state) + (doubt == nil ? planned : [])
         )
     }
@@ -85,6 +85,16 @@ extension Recovery {
         let regions = [state.assignment.region] + [target].compactMap { $0 }
         return regions.first { watch.standingVerdict(on: $0, of: state.plan.application) == nil }
             .map { "\($0) is not judged yet" }
+    }
+
+    /// After a move, agents see the new source and the new standby at different moments. The loss may be known by the first look, and
+    /// unknown again by the second, until each has looked twice.
+    private func doubt(afterMoveOf state: ApplicationState) -> String? {
+        guard state.plan.objectives.rpo != nil, let slowest = state.plan.gauges(of: .replicationLag).map(\.every).max(),
+            let end = cluster.presentMove(of: state)?.state.endedAt, end <= now.wall
+        else { return nil }
+        let rest = (slowest + state.plan.detection.reportEvery) * 2 - (now.wall - end)
+        return rest > .zero ? "it has just moved, and its standby is measured for \(rest.roundedUp.text) more" : nil
     }
 
     private func notes(about state: ApplicationState) -> [String] {
