@@ -129,7 +129,7 @@ class Night:
     def expect_whole_pages(self) -> None:
         for page in self.company.pager.pages:
             hold(5, page.title.startswith((CAN, MAYBE, CANNOT)), f"a page does not say whether customers are served: {page.text}")
-            hold(5, re.fullmatch(r"holdfast[^…]+", page.details[-1]), f"a page does not end with a whole command: {page.text}")
+            hold(5, re.fullmatch(r"(holdfast|systemctl)[^…]+", page.details[-1]), f"a page does not end with a whole command: {page.text}")
         self.day.read_pages()
 
 

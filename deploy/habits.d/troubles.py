@@ -213,7 +213,7 @@ def the_standby_region_dies(night: Night) -> None:
     night.lose(night.company.west)
     night.expect_status(CAN, "could not fail over", "us-west-2 is failed")
     night.type_last_line()
-    night.expect_page(CAN, "us-west-2")
+    night.expect_page(CAN, "the standby: us-west-2 has failed")
 
 
 def a_failover_was_aborted(night: Night) -> None:
@@ -243,6 +243,6 @@ def the_agent_beside_the_database_is_killed(night: Night) -> None:
     night.begin()
     night.home.do("kill -KILL $(cat /run/holdfast-agent.pid)")
     night.expect_page("Customers", night.home.known)
-    night.expect_status("Customers", f"agent {night.home.known} is silent")
-    night.home.do("systemctl start holdfast-agent")
+    night.expect_status("Customers", f"agent {night.home.known} is silent", command="systemctl start holdfast-agent")
+    night.type_last_line(night.home)
     night.expect_served(night.home)

@@ -39,9 +39,9 @@ package struct Assessment: Hashable, Sendable {
     }
 
     /// Those of them that speak against the region, and stay the same while time goes on.
-    var faults: [String] {
-        local.filter(\.isFault).map { $0.text(at: .boot) } + votes.filter { $0.vote == .down }.map(\.text)
-    }
+    var faults: [String] { ownFaults + votes.filter { $0.vote == .down }.map(\.text) }
+    /// The same of its own agents.
+    var ownFaults: [String] { local.filter(\.isFault).map { $0.text(at: .boot) } }
 
     /// Those that speak for it.
     var reassurances: [String] {

@@ -17,7 +17,7 @@ import Testing
         let pages = cluster.shown.map { [$0.title] + $0.details }
         for text in pages + [status] {
             #expect(text.first?.hasPrefix("Customers ") == true, "\(text)")
-            #expect(text.last?.wholeMatch(of: /holdfast [ a-zA-Z0-9'-]+/) != nil, "\(text)")
+            #expect(text.last?.wholeMatch(of: /(holdfast|systemctl) [ a-zA-Z0-9'-]+/) != nil, "\(text)")
         }
         let texts = pages.map { ["PAGE"] + $0 } + [["STATUS"] + status]
         let name = trouble.testDescription.replacing(",", with: "").replacing(" ", with: "-")

@@ -13,7 +13,7 @@
   19.51  people       are paged: Customers may be without app1: active region a is unknown
                        - waits for: your decision: nothing happens by itself, since no scenario of the plan starts for this
                        - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
-                       - or: go on in b: at most 17s of writes (measured 3s ago) stay behind in a; the plan allows 1m
+                       - or: go on in b: at most 17s of writes (measured 3s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 1m
                        - holdfast failover app1 --reason INC-1
                        - to see the evidence about a:
                        - holdfast explain a

@@ -10,7 +10,7 @@
   14.42  people       are paged: Customers cannot use app1: active region a is isolated
                        - waits for: your decision: nothing happens by itself, since no scenario of the plan starts for this
                        - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
-                       - or: go on in b: at most 10s of writes (measured 2s ago) stay behind in a; the plan allows 1m
+                       - or: go on in b: at most 10s of writes (measured 2s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 1m
                        - holdfast failover app1 --reason INC-1
                        - to go on in b:
                        - holdfast failover app1 --reason INC-1

@@ -15,7 +15,7 @@
   40.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
                        - waits for: the hold to end, or your decision
                        - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
-                       - or: go on in b: at most 44s of writes (measured 36s ago) stay behind in a; the plan allows 20s
+                       - or: go on in b: at most 44s of writes (measured 36s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 20s
                        - holdfast failover app1 --accept-loss 2m --reason INC-1
                        - to go on in b:
                        - holdfast failover app1 --accept-loss 2m --reason INC-1

@@ -71,7 +71,7 @@
   50.32  people       are paged: Customers cannot use app1: active region b is failed; failover held
                        - waits for: the hold to end, or your decision
                        - either: repair b, or wait for it: nothing is lost, and the trouble lasts until then
-                       - or: go on in a: customers are served in about 4s, and at most 13s of writes (measured 1s ago) stay behind in b; the plan allows 1m
+                       - or: go on in a: customers are served in about 4s, and at most 13s of writes (measured 1s ago) stay behind in b, and are lost unless you fetch them later; the plan allows 1m
                        - holdfast failover app1 --reason INC-2
                        - to go on in a:
                        - holdfast failover app1 --reason INC-2

@@ -19,13 +19,13 @@
    5.66  controller1  app1-1 ended, aborted: enough
    5.66  people       are paged: Customers cannot use app1: app1-1 ended: aborted
                        - waits for: a person to finish the move: nothing happens by itself
-                       - to run its runbook again:
+                       - to run its runbook again, once the cause is repaired:
                        - holdfast failover app1 --to b --reason INC-1
    5.70  b2           lets app1 be written in b
    7.91  controller1  DNS public of app1 drifted: app1.example.com A is 192.0.2.1 under token v=1;app=app1;epoch=1;region=a, wanted is 192.0.2.2
    7.92  people       are paged: Customers cannot use app1: DNS public is not changed, because the last move is not finished
                        - waits for: a person to finish the move: nothing happens by itself
-                       - to run its runbook again:
+                       - to run its runbook again, once the cause is repaired:
                        - holdfast failover app1 --to b --reason INC-1
   40.00  WORLD        order switchover of app1 to a
   40.00  controller1  proposal 2: app1 from b to a, switchover by ada: as ordered

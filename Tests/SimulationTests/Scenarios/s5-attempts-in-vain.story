@@ -66,7 +66,7 @@
   53.01  people       are paged: Customers cannot use app1: failover held
                        - waits for: the hold to end, or your decision
                        - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
-                       - or: go on in b: at most 1m52s of writes (measured 1s ago) stay behind in a; the plan allows 5m
+                       - or: go on in b: at most 1m52s of writes (measured 1s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 5m
                        - holdfast failover app1 --reason INC-1
                        - to go on in b:
                        - holdfast failover app1 --reason INC-1

@@ -78,7 +78,11 @@ extension Operators {
         // The page's own lines stay, as far as they say more.
         let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
         let known = causes + briefer.reassurances
-        briefing.wrong = causes + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(mostNews)
+        briefing.wrong =
+            causes
+            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(mostNews).map {
+                $0.withReason(briefer.outage)
+            }
         return briefing.rows(at: now).map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
             + briefing.next.lines
     }

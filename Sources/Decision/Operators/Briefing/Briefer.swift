@@ -176,13 +176,14 @@ struct Briefer {
         let freeze = cluster.freeze(of: application, at: now.wall)
         let next =
             freeze == nil
-            ? Briefing.Next("to run its runbook again", state.finishingMove)
+            ? Briefing.Next("to run its runbook again, once the cause is repaired", state.finishingMove)
             : unfreezing("which blocks the move")
         var briefing = make(.action, "its move to \(active) is not finished", next: next)
-        briefing.wrong.insert(
-            "\(move.id) has ended early: \(cluster.executions[move.id]?.state.endingReason ?? "")",
-            at: 0
-        )
+        let view = cluster.executions[move.id]?.view(at: now)
+        let failed = (view?.steps ?? []).filter { $0.state == .failed }.map { "\($0.id) failed: \($0.reason ?? "")" }
+        briefing.wrong +=
+            ["\(move.id) has ended early, \(view?.outcome?.rawValue ?? ""), for this reason: \(view?.reason ?? "")"]
+            + failed
         briefing.waitsFor = "a person to finish the move: nothing happens by itself"
         return briefing
     }
@@ -250,7 +251,11 @@ struct Briefer {
             briefing.waitsFor = "reports of agents to controller \(recovery.settings.id): nothing moves without them"
             return briefing
         }
-        var briefing = make(.action, "something needs a repair", next: renewal ?? firstIncident ?? .agents)
+        var briefing = make(
+            .action,
+            "something needs a repair",
+            next: renewal ?? startOfAgent ?? firstIncident ?? .agents
+        )
         briefing.wrong += incidentLines
         briefing.waitsFor = "a repair: nothing happens by itself, since \(active) counts as healthy"
         return briefing
@@ -265,7 +270,10 @@ struct Briefer {
             let next = unfreezing("when \(freeze.by) is done")
             briefing = make(.repair, "it is frozen, and would not be moved", next: next)
         } else if !readiness.obstacles.isEmpty {
-            briefing = make(.repair, "it could not fail over now", next: remedy(among: readiness.obstacles) ?? ready)
+            let summary =
+                hasJustMoved
+                ? "it has moved to \(active), and could not fail over again yet" : "it could not fail over if it had to"
+            briefing = make(.repair, summary, next: remedy(among: readiness.obstacles) ?? ready)
             briefing.waitsFor = readiness.target.flatMap(waitUntilHealthy) ?? "a repair: nothing happens by itself"
         } else if !faults.isEmpty || !openIncidents.isEmpty {
             briefing = make(
@@ -305,11 +313,12 @@ struct Briefer {
         openIncidents.first.map { Briefing.Next("to see how \($0.id) stands", $0.subject.command(of: $0.id)) }
     }
 
+    var outage: IncidentID? { openIncidents.first(where: \.subject.isLossOfService)?.id }
+
     private func withReasons(_ briefing: Briefing) -> Briefing {
-        let incident = openIncidents.first(where: \.subject.isLossOfService)?.id
         var briefing = briefing
-        briefing.next.command = briefing.next.command.withReason(incident)
-        briefing.choices = briefing.choices.map { Briefing.Choice($0.text, command: $0.command?.withReason(incident)) }
+        briefing.next.command = briefing.next.command.withReason(outage)
+        briefing.choices = briefing.choices.map { Briefing.Choice($0.text, command: $0.command?.withReason(outage)) }
         return briefing
     }
 

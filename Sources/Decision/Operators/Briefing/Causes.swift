@@ -40,7 +40,8 @@ extension Briefer {
         let closed = recovery.activeGuardians(of: state).filter { !$0.isOpen(for: application, at: now.instant) }
         return closed.map { agent in
             agent.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
-                ? "the fence of agent \(agent.id) is closed" : "agent \(agent.id) is silent, and its lease has ended"
+                ? "the fence of agent \(agent.id) is closed, so its host refuses writes"
+                : "agent \(agent.id) is silent, so its host probably refuses writes"
         }
     }
 
@@ -62,8 +63,15 @@ extension Briefer {
         return cuts + stops.map { "\($0.region) gets no writes from \(active): \($0.cause)" }.atMost(Self.mostAlike)
             + (stops.first.map { warnings(ofSource: $0.check) } ?? []).atMost(Self.mostAlike)
             + [loss.map { "a failover would lose \($0.summary)" }].compactMap(\.self)
-            + state.plan.targets(from: active).filter { !badVerdict(on: $0).isEmpty }
-            .flatMap { region in faults(in: region).map { "in \(region): \($0)" } }
+            + state.plan.targets(from: active).flatMap(trouble(ofStandby:))
+    }
+
+    /// Without the votes of other regions, which read as if those were down.
+    private func trouble(ofStandby region: RegionID) -> [String] {
+        guard let verdict = badVerdict(on: region).first else { return [] }
+        let assessment = watch.assessment(of: region, for: application)
+        let own = (assessment?.ownFaults.atMost(Self.mostAlike) ?? []) + (assessment?.hints(by: state.plan) ?? [])
+        return ["the standby: \(verdict)"] + own.map { "in \(region): \($0)" }
     }
 
     /// Only the source knows that a slot has lost its log.
@@ -96,6 +104,11 @@ extension Briefer {
             Briefing.Deed(at: $0.since, "\($0.by) has frozen it: \($0.reason)")
         }
         return (deedsOfRunbook + [freeze].compactMap(\.self)).sorted { $0.at < $1.at }
+    }
+
+    /// Whether people may not know yet where it runs.
+    var hasJustMoved: Bool {
+        cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 < Self.newsFor } ?? false
     }
 
     private var deedsOfRunbook: [Briefing.Deed] {

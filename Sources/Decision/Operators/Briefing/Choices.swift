@@ -65,6 +65,14 @@ extension Briefer {
         }
     }
 
+    /// Where a guardian is silent in a region that is well.
+    var startOfAgent: Briefing.Next? {
+        recovery.activeGuardians(of: state).first {
+            $0.isUnheard(for: state.plan.detection.silenceAfter, at: now.instant)
+        }
+        .map { Briefing.Next("on the host of agent \($0.id)", "systemctl start holdfast-agent") }
+    }
+
     /// The first command that repairs something, or else the first that shows more.
     func remedy(among obstacles: [ReadinessView.Obstacle]) -> Briefing.Next? {
         let remedies = obstacles.compactMap(\.remedy)
@@ -73,7 +81,9 @@ extension Briefer {
                 return remedy.hasPrefix("holdfast ") && remedy.contains("--reason")
                     ? Briefing.Next("to fix it", remedy) : nil
             }
-            return Briefing.Next(String(remedy[..<colon]), String(remedy[colon...].dropFirst(2)))
+            let keeps =
+                remedy.contains("database rejoin") ? ", to make it a standby; writes that only it has are kept" : ""
+            return Briefing.Next(remedy[..<colon] + keeps, String(remedy[colon...].dropFirst(2)))
         }
         return repairs.first ?? remedies.first { $0.hasPrefix("holdfast ") }.map { Briefing.Next("to see why", $0) }
     }
@@ -86,7 +96,9 @@ extension Briefer {
         }
         let allowed = state.plan.objectives.rpo.map { "; the plan allows \($0.text)" } ?? ""
         let loss =
-            recovery.loss(in: target, state).map { "at most \($0.summary) stay behind in \(active)\(allowed)" }
+            recovery.loss(in: target, state).map {
+                "at most \($0.summary) stay behind in \(active), and are lost unless you fetch them later\(allowed)"
+            }
             ?? (state.plan.mayLoseWrites ? "it is unknown how many writes stay behind in \(active)" : nil)
         let costs = [time, loss].compactMap(\.self).joined(separator: ", and ")
         return "go on in \(target)\(costs.isEmpty ? "" : ": \(costs)")"
