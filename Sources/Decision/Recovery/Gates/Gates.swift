@@ -162,9 +162,10 @@ extension GateInputs {
                 return
                     "database \(alone) of \(target.region) follows no other server, and the move to \(source) is not finished: \(finishingMove)"
             }
+            let commands = target.databasesWithoutSource.map { "holdfast-agent database rejoin \($0)" }
             return """
                 database \(alone) of \(target.region) follows no other server and lacks what \(source) wrote: its promotion would fail once \
-                \(source) takes no writes; on its host, run holdfast-agent database rejoin
+                \(source) takes no writes; on its host, run \(commands.joined(separator: ", and "))
                 """
         }
         guard !overrides(.readiness) else { return nil }
