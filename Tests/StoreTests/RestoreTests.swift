@@ -152,7 +152,7 @@ import Testing
     @Test func anEmptyEtcdGoesOnFromABackupAndTheSecondControllerJoins() async throws {
         let server = try EtcdServer.shared.get()
         try await server.waitUntilReady()
-        let settings = try EtcdSettings(endpoints: [server.endpoint])
+        let settings = try server.patientSettings()
         try await Self.withBackup { path in
             let cluster = "restored-\(UUID().uuidString)"
             let etcd = try EtcdRestore(settings, cluster: cluster)

@@ -21,7 +21,7 @@ import Testing
     private func settings() async throws -> EtcdSettings {
         let server = try EtcdServer.shared.get()
         try await server.waitUntilReady()
-        return try EtcdSettings(endpoints: [server.endpoint])
+        return try server.patientSettings()
     }
 
     @Test func aControllersCopyFollowsAndAnswersAfterARestart() async throws {

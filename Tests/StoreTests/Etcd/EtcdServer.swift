@@ -7,9 +7,10 @@ import Host
 import JournalFormat
 import Logging
 import Ports
-import StoreEtcd
 import TestSupport
 import Testing
+
+@testable import StoreEtcd
 
 /// A real etcd on loopback, with its data in memory. It goes with this process, however that ends: a shell waits for the end
 /// of its own input, which is a pipe from here, and then ends etcd and removes its data.
@@ -87,6 +88,13 @@ final class EtcdServer: Sendable {
         try await eventually("etcd has ended") { !FileManager.default.fileExists(atPath: pidFile) }
     }
 
+    /// For tests that are not about timeouts: a busy machine must not fail them.
+    func patientSettings() throws -> EtcdSettings {
+        var settings = try EtcdSettings(endpoints: [endpoint])
+        settings.patience = .seconds(30)
+        return settings
+    }
+
     /// Waits until it answers.
     func waitUntilReady() async throws {
         let settings = try EtcdSettings(endpoints: [endpoint])
@@ -114,8 +122,7 @@ extension Result<EtcdServer, any Error> {
     ) async throws {
         let server = try get()
         try await server.waitUntilReady()
-        let settings = try EtcdSettings(endpoints: [server.endpoint])
-        try await withEtcdStores(1, settings, controllers: controllers) { try await test($0[0]) }
+        try await withEtcdStores(1, server.patientSettings(), controllers: controllers) { try await test($0[0]) }
     }
 }
 
