@@ -19,7 +19,7 @@ package struct StoppedStream: Hashable, Sendable {
             !source.isEmpty
         else { return nil }
         cause = Self.cause(at: source, of: standby, within: limit)
-        // A source that nobody writes to is quiet too.
+        // A source that no one writes to is quiet too.
         guard cause != nil || !standby.isReceiving else { return nil }
     }
 

@@ -38,7 +38,7 @@ extension Plan {
             + (isLooser ? ["allows more loss than the rpo of \(objectives.rpo?.text ?? "")"] : [])
     }
 
-    /// What a failover does for data and customers by this plan, under whatever names.
+    /// What a failover does for data and customers by this plan, under any names.
     private var safeguards: [String] {
         let failovers = scenarios.filter { $0.movesRegion && !$0.when.verdicts.isEmpty }
         let actions = (failovers.isEmpty ? scenarios.filter(\.movesRegion) : failovers).flatMap(\.runbook).map(\.action)

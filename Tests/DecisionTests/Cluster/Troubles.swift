@@ -90,7 +90,7 @@ struct Trouble: Sendable, CustomTestStringConvertible {
                 ]
             }
         },
-        Trouble(testDescription: "somebody has changed DNS", plan: withDNS, service: .unknown) {
+        Trouble(testDescription: "someone has changed DNS", plan: withDNS, service: .unknown) {
             $0.adoptDNS("public")
             $0.dns = .untouchable(["app.example.com is 192.0.2.9"], mayBeAdopted: true)
         },

@@ -146,7 +146,7 @@ struct Briefer {
         let (id, step) = (header.id, halt.step.id)
         let retry = "holdfast executions retry \(id) \(step) --reason …"
         let then = header.preparing == nil ? "" : "; then the move begins, and \(active) is fenced"
-        // A try that may have taken effect is not repeated before somebody has looked.
+        // A try that may have taken effect is not repeated before someone has looked.
         let next =
             halt.mayTryAgain && !halt.isInDoubt
             ? Briefing.Next("to try it again, once the cause is repaired\(then)", retry)
