@@ -5,13 +5,17 @@ import Domain
 /// The page of the guide that lists every key of a plan and every kind.
 enum PlanReference {
     static var text: String {
-        let links = (sections.map(\.title) + kinds.map(\.title)).map { "[\($0)](#\(anchor($0)))" }
+        let links = kinds.map { "[\($0.title)](#\(anchor($0.title)))" }
         let head = """
             # Plan reference
 
-            Every key of a plan, and everything that can stand after `uses:`. How to use them, with examples: [Plan](plan.md).
+            Every key of a plan, and every value of `uses:`. For examples see [Plan](plan.md).
 
-            On this page: \(links.joined(separator: " · "))
+            A *duration* is written like `250ms`, `2s`, `1h30m` or `90d`. A *region* is one of the plan, `{{target}}` or `{{source}}`.
+            A *host* is a name or address, with an optional `:port`. A *file* is an absolute path. A *map* has names of your own as keys.
+            *Variables* are a map of texts, numbers or booleans, named with letters, digits and `_`. Parameters of a kind go under `with:`.
+
+            Jump to: \(links.joined(separator: " · "))
 
             """
         return head + sections.map(\.text).joined() + kinds.map(\.text).joined()
@@ -46,18 +50,19 @@ enum PlanReference {
     ]
 
     private static func section<Model>(_ title: String, _ table: KeyTable<Model>) -> Section {
-        let rows = table.keys.map { key in
+        let lines = table.keys.map { key in
             let fallback = key.fallback ?? text(of: key.write(table.start))
-            return ["`\(key.name)`", key.value, key.remedy == nil ? fallback : "required", key.meaning]
+            let note = key.remedy != nil ? "required" : fallback.map { $0.hasPrefix("required") ? $0 : "default \($0)" }
+            return line(key.name, value: key.value, note: note, meaning: key.meaning)
         }
-        return Section(title: title, text: "\n## \(title)\n\n" + lines(["key", "value", "default", "meaning"], rows))
+        return Section(title: title, text: "\n## \(title)\n\n" + lines.joined())
     }
 
-    private static func text(of value: Outline?) -> String {
+    private static func text(of value: Outline?) -> String? {
         switch value {
         case .raw(let text): "`\(text)`"
-        case .list(let items) where !items.isEmpty: items.map { text(of: $0) }.joined(separator: ", ")
-        case .list, .table, nil: "–"
+        case .list(let items) where !items.isEmpty: items.compactMap { text(of: $0) }.joined(separator: ", ")
+        case .list, .table, nil: nil
         }
     }
 
@@ -77,25 +82,71 @@ enum PlanReference {
 
     private static func section<SomeKind: Kind>(_: SomeKind.Type, defaults: (SomeKind) -> [String]) -> Section {
         let title = "Kinds of \(SomeKind.noun)s"
+        let all = SomeKind.allCases.flatMap { items(of: $0.entry).map(\.line) }
+        let common = Set(all.filter { item in all.count(where: { $0 == item }) >= 3 }).sorted()
+        let head = common.isEmpty ? "" : "\nCommon parameters, for the kinds that name them:\n\n" + common.joined()
         let texts = SomeKind.allCases.map { kind in
             let own = defaults(kind).joined(separator: ", ")
             return "\n### \(kind.rawValue)\n\n\(kind.entry.meaning)\n"
-                + (own.isEmpty ? "" : "Defaults of its own: \(own).\n") + parameters(of: kind.entry)
+                + (own.isEmpty ? "" : "Default \(own).\n") + parameters(of: kind.entry, common: common)
         }
-        return Section(title: title, text: "\n## \(title)\n" + texts.joined())
+        return Section(title: title, text: "\n## \(title)\n" + head + texts.joined())
     }
 
-    private static func parameters(of entry: CatalogEntry) -> String {
+    private static func parameters(of entry: CatalogEntry, common: [String]) -> String {
         guard !entry.parameters.isEmpty else { return "" }
-        let rows = entry.parameters.map { ["`\($0.name)`", $0.type.text, $0.isRequired ? "yes" : "no", $0.meaning] }
+        let all = items(of: entry)
+        let shared = all.filter { common.contains($0.line) }.map(\.name).joined(separator: ", ")
+        let own = all.map(\.line).filter { !common.contains($0) }.joined()
         let choices = entry.alternatives.map { $0.map { "`\($0)`" }.joined(separator: " and ") }
         return (choices.isEmpty ? "" : "It needs either \(choices.joined(separator: ", or ")).\n")
-            + "\n" + lines(["`with`", "value", "required", "meaning"], rows)
+            + "\n" + (shared.isEmpty ? "" : "- common: \(shared)\n") + own
     }
 
-    private static func lines(_ titles: [String], _ rows: [[String]]) -> String {
-        ([titles, titles.map { _ in "---" }] + rows).map { "| " + $0.joined(separator: " | ") + " |\n" }.joined()
+    private static func items(of entry: CatalogEntry) -> [(name: String, line: String)] {
+        entry.parameters.map { parameter in
+            let meaning = parameter.name == "region" ? "whose agents run the step" : parameter.meaning
+            let note = parameter.isRequired ? "required" : nil
+            return (
+                "`\(parameter.name)`", line(parameter.name, value: parameter.type.text, note: note, meaning: meaning)
+            )
+        }
     }
+
+    private static func line(_ name: String, value: String, note: String?, meaning: String) -> String {
+        "- `\(name)` (\(short(value))\(note.map { "; \($0)" } ?? "")): \(meaning)\n"
+    }
+
+    /// An error describes a value in full. The page names it, and explains the names once.
+    private static func short(_ value: String) -> String {
+        if value.hasPrefix("the name that a ") { return "name" }
+        return shortForms.reduce(value) { $0.replacing($1.key, with: $1.value) }
+    }
+
+    /// Applied in this order.
+    private static let shortForms: KeyValuePairs<String, String> = [
+        "a duration such as 2s, 1h30m or 250ms": "duration",
+        "a duration such as 2s": "duration",
+        "a number of seconds or a duration such as 5s": "seconds or duration",
+        "a region of the plan, {{target}} or {{source}}": "region",
+        "a host name or address, optionally with :port": "host",
+        "the absolute path of a file": "file",
+        "a URL (http://… or https://…)": "URL",
+        "an address such as on-call@example.com, without a name": "bare e-mail address",
+        "a table of names (letters, digits, _) with a text, number or flag each": "variables",
+        "a table of names, each with": "map of",
+        "a table of names": "map",
+        "a list, each item": "list:",
+        "a list of": "list of",
+        "a whole number": "integer",
+        "a table": "table",
+        "a text": "text",
+        "a domain name such as www.example.com": "domain name",
+        "a domain name such as example.com": "domain name",
+        "a number such as 0.5": "number",
+        "a name": "name",
+        "true or false": "boolean",
+    ]
 
     /// As GitHub makes it of a heading.
     private static func anchor(_ title: String) -> String {
