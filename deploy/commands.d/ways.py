@@ -6,11 +6,15 @@ a host there. It has to end with 0.
 
 #: The names that the guide has as examples, and who has them in the laboratory; figures that take hours, and ones that take minutes.
 NAMES = {
-    r"\bSTEP\b|(?<=printapp-\d )fence\b": "redeploy",
-    r"\bprintapp-\d\b|\bEXECUTION\b": "$(execution)",
+    r"\b(shop|printapp)-\d\b|\bEXECUTION\b": "$(execution)",
+    r"\bSTEP\b|(?<=\$\(execution\) )(fence|take-over)\b": "redeploy",
     r"\bINC-\d\b": "$(incident)",
+    r"(?<=\$\(incident\) )grace\b": "bob",
     r"\bQ-\d\b": "$(question)",
-    r"\bAPPLICATION\b|(?<=[a-z] )(?<!--application )shop\b": "printapp",
+    r"\bAPPLICATION\b|(?<=[a-z] )(?<!--application )shop(?!\S)": "printapp",
+    r"(?<= )shop\.yaml\b": "plan.yaml",
+    r"(?<=drain )10\.1\.0\.5\b": "east-1",
+    r"(?<=drain )10\.1\.0\.6\b": "east-2",
     r"(?<= )(ID|10\.1\.0\.7)\b": "east-2",
     r"/etc/holdfast/|/run/holdfast-lab/": "$HOLDFAST_LAB/",
     r"\bDIRECTORY\b": "$binaries",
@@ -22,7 +26,7 @@ NAMES = {
     r"--agents 10+\b": "--agents 50",
 }
 
-#: A terminal in which somebody presses q.
+#: A terminal in which a person presses q.
 LOOKS = "press_q | script --quiet --return --command '{}' /dev/null"
 #: The shell around a command ({}) that begins so; the longest beginning counts.
 WAYS = {
@@ -40,6 +44,7 @@ WAYS = {
     "deploy/lab up": "deploy/lab down; {}",
     "holdfast agents drain": "at us-west-2; {}; used_again",
     "holdfast approve": "asked; {}",
+    "holdfast check": "{} || [ $? = 1 ]",
     "holdfast drill due": "{} || [ $? = 1 ]",
     "holdfast drill run": "free; {}",
     "holdfast executions abort": "stuck; {}; free",
@@ -70,6 +75,7 @@ NOT_RUN = {
     "deploy/end-to-end": "deploy/prove runs all scenarios",
     "deploy/habits": "deploy/prove runs thirty worlds, and all troubles",
     "deploy/lab test": "deploy/prove runs all scenarios",
+    "holdfast add-controllers": "deploy/package.d/test does it, on hosts with systemd",
     "holdfast break-glass": "two_operators_break_the_glass_without_a_majority does it, with a controller that is stopped",
     "holdfast controllers add": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",
     "holdfast controllers cancel": "planned_restarts_interrupt_no_orders changes controllers, and has hosts for new ones",
@@ -97,16 +103,23 @@ OTHERS = {
     "aws": OUTSIDE,
     "caddy": OUTSIDE,
     "cd": SHELL,
+    "do": SHELL,
     "docker": OUTSIDE,
+    "done": SHELL,
     "etcdctl": SERVER,
+    "for": SHELL,
     "install": HOST,
     "jq": SHELL,
     "mv": SHELL,
+    "nft": HOST,
     "pdnsutil": SERVER,
     "pg_basebackup": SERVER,
     "pgbench": SERVER,
+    "podman": HOST,
     "rm": SHELL,
     "runuser": SERVER,
+    "scp": OUTSIDE,
+    "ssh": OUTSIDE,
     "systemctl": HOST,
     "systemd-sysusers": HOST,
     "tar": HOST,
