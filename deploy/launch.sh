@@ -23,22 +23,27 @@ done
 
 [ "$(id -u)" -eq 0 ] || [[ " ${arguments[*]-} " =~ " "(-h|--help)" " ]] || { echo "$0: needs root, for namespaces and nftables of its own: sudo $0" >&2; exit 1; }
 
+# A script can replace this, to say what is coming before anything takes time. It gets the groups of packages.
+announce() { :; }
+
 # Installs these groups of packages, and builds the programs unless --binaries names them; $build_options goes to swift.
 # Questions, mistakes and what needs no programs come first: without --binaries main.py does what it can, and ends with 5 if
 # programs are all that is missing.
 prepare() {
-    local code=0
-    command -v python3 >/dev/null || "$root/deploy/install" "$@"
+    local code=0 announced=
+    command -v python3 >/dev/null || { announce "$@"; announced=yes; "$root/deploy/install" "$@"; }
     python3 -B "$main" ${arguments[@]+"${arguments[@]}"} || code=$?
     [ "$code" -eq 5 ] || exit "$code"
+    [ -n "$announced" ] || announce "$@"
     if [ -n "$binaries" ]; then
         "$root/deploy/install" "$@"
         return
     fi
     "$root/deploy/install" build "$@"
     local build=("$root/deploy/build" ${build_options-})
+    local product number=0
     for product in holdfast-agent holdfast-controller holdfast; do
-        echo "building $product (the first time takes minutes)" >&2
+        echo "building $product, $((++number)) of 3 (the first time, all three take about ten minutes on two processors)" >&2
         "${build[@]}" --product "$product" >&2
     done
     binaries=$("${build[@]}" --show-bin-path)
