@@ -44,6 +44,7 @@ WAYS = {
     "deploy/lab up": "deploy/lab down; {}",
     "holdfast agents drain": "at us-west-2; {}; used_again",
     "holdfast approve": "asked; {}",
+    "holdfast backup verify": "holdfast backup holdfast.backup; {}; rm holdfast.backup",
     "holdfast check": "{} || [ $? = 1 ]",
     "holdfast drill due": "{} || [ $? = 1 ]",
     "holdfast drill run": "free; {}",
