@@ -89,7 +89,8 @@ let package = Package(
             name: "holdfast-controller",
             dependencies: [
                 "Domain", "Decision", "Ports", "Controller", "ConfigurationFile", "Program", "PlanFile",
-                "LineTransport", "TLS", "StoreSQLite", "StoreEtcd", "Providers", "HTTP", "Host", arguments, logging,
+                "LineTransport", "TLS", "StoreSQLite", "StoreEtcd", "Providers", "HTTP", "Host", "JournalFormat",
+                arguments, logging,
             ],
             linkerSettings: smallProgram
         ),

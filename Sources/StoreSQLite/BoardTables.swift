@@ -32,7 +32,8 @@ enum BoardTables {
         case (false, .copy):
             throw PortError(
                 .rejected,
-                "the data directory \(directory) holds the store of a single controller: with etcd: name another data_dir"
+                "the data directory \(directory) holds the store of a single controller: to move it into an empty etcd, name "
+                    + "only this controller in etcd.initial_controllers; otherwise name another data_dir"
             )
         }
     }

@@ -35,6 +35,22 @@ struct StoreConnection {
         }
     }
 
+    /// What the database of a locked directory is, without the time that checking it takes; `nil` if it is still empty.
+    static func contents(of directory: StoreDirectory) throws(PortError) -> StoreContents? {
+        do {
+            let queue = try DatabaseQueue(path: directory.database, configuration: configuration)
+            defer { try? queue.close() }
+            return try queue.read { database in
+                guard try database.tableExists("store"),
+                    let row = try Row.fetchOne(database, sql: "SELECT * FROM store")
+                else { return nil }
+                return try row.hasColumn("is_copy") && row.value("is_copy", as: Bool.self) ? .copy : .store
+            }
+        } catch {
+            throw PortError(error, in: .work, of: directory)
+        }
+    }
+
     /// Runs a transaction: all of it is on the disk when this returns, or nothing is.
     ///
     /// - Parameters:

@@ -39,6 +39,9 @@ struct ControllerCheck {
         let isUsual = directory.path == ControllerFile.usualDataDirectory
         let isMadeByUnit = isUsual && access("/run/systemd/system", F_OK) == 0
         report.add(.directory("data_dir", directory.path, heldBy: running, isMadeByUnit: isMadeByUnit))
+        if let backups = keys.backupDirectory?.path, !backups.hasPrefix(directory.path + "/") {
+            report.add(.directory("backup_dir", backups, heldBy: nil, isMadeByUnit: false))
+        }
         await report.add { () throws(PortError) in
             let address = try keys.address
             return [.address("listen", address, heldBy: running, requireFree: address.requireFree)]

@@ -24,6 +24,8 @@ struct ControllerKeys: Codable {
     var links: LinksConfiguration?
     /// Where monitoring systems ask.
     var statusListen: String?
+    /// Where it keeps backups of the journal.
+    var backupDirectory: ConfiguredPath?
 
     struct DeadManConfiguration: Codable {
         var url: String
@@ -49,6 +51,7 @@ struct ControllerKeys: Codable {
 
     private enum CodingKeys: String, CodingKey {
         case region, listen, advertise, links
+        case backupDirectory = "backup_dir"
         case deadMan = "dead_man"
         case statusListen = "status_listen"
         case effectWindow = "effect_window"

@@ -5,6 +5,7 @@ import Decision
 import Domain
 import HTTP
 import Host
+import JournalFormat
 import LineTransport
 import Logging
 import PlanFile
@@ -48,14 +49,15 @@ struct ControllerProgram: AsyncParsableCommand {
         let statusAddress = try file.statusAddress
         let tls = ReloadableTLS(try TLSContext(place.tls.mutualTLS))
         logger.warn(of: tls)
-        let store = try ControllerStore.open(place, logger: logger)
+        let supervisor = SystemdServiceManager()
+        let store = try await ControllerStore.open(place, under: supervisor, logger: logger)
+        let shelf = file.backupDirectory.map { BackupShelf($0.path, cluster: place.cluster) }
         let server = try await AgentServer.listen(
             AgentServer.Configuration(cluster: place.cluster, host: address.host, port: address.port),
             tls: tls,
             clock: SystemTime(),
             logger: logger
         )
-        let supervisor = SystemdServiceManager()
         let links = try file.pageLinks
         let controller = Controller(
             settings: ControllerSettings(
@@ -90,7 +92,7 @@ struct ControllerProgram: AsyncParsableCommand {
             metrics.add(Supply.disks(of: [(place.dataDirectory.path, "this controller stops")]))
         }
         try await untilStopped(
-            run: { try await store.run { try await controller.run() } },
+            run: { try await store.run(keeping: shelf, logger: logger) { try await controller.run() } },
             stop: {
                 supervisor.stopping()
                 await controller.leave()

@@ -1,6 +1,7 @@
 import ConfigurationFile
 import Domain
 import Host
+import JournalFormat
 import Logging
 import Ports
 import StoreEtcd
@@ -11,13 +12,25 @@ enum ControllerStore {
     case sqlite(SQLiteCoordinationStore)
     case etcd(EtcdCoordinationStore, SQLiteJournalCopy)
 
-    /// Takes the lock on the data directory. An etcd is first asked when the controller registers.
-    static func open(_ file: ControllerFile, logger: Logger) throws(PortError) -> ControllerStore {
+    /// Takes the lock on the data directory. An etcd is first asked when the controller registers, unless the store moves there now.
+    static func open(
+        _ file: ControllerFile,
+        under supervisor: any ServiceManager,
+        logger: Logger
+    ) async throws(PortError) -> ControllerStore {
         let directory = StoreDirectory(file.dataDirectory.path)
         guard let etcd = file.etcd else {
             return .sqlite(try SQLiteCoordinationStore(directory, controller: file.id))
         }
         let settings = try etcd.settings
+        var bounds = EtcdBounds()
+        if etcd.initialControllers == [file.id] {
+            if try await move(directory, into: settings, file, supervisor) {
+                logger.notice("the store has moved into etcd")
+            }
+            // The controllers that come next have to copy the whole journal before old records are removed.
+            bounds.firstTidyAfter = .seconds(3600)
+        }
         let copy = try SQLiteJournalCopy(directory, controller: file.id)
         let store = try EtcdCoordinationStore(
             settings,
@@ -26,10 +39,29 @@ enum ControllerStore {
             copy: copy,
             initialControllers: etcd.initialControllers ?? [],
             leaderSilence: etcd.leaderSilence?.value ?? EtcdCoordinationStore.defaultLeaderSilence,
+            bounds: bounds,
             time: SystemTime(),
             logger: logger
         )
         return .etcd(store, copy)
+    }
+
+    /// Returns whether there was a store to move.
+    private static func move(
+        _ directory: StoreDirectory,
+        into settings: EtcdSettings,
+        _ file: ControllerFile,
+        _ supervisor: any ServiceManager
+    ) async throws(PortError) -> Bool {
+        guard let single = try SingleStore(directory, controller: file.id) else { return false }
+        let etcd = try EtcdRestore(settings, cluster: file.cluster)
+        defer { etcd.close() }
+        try await etcd.moveIn(single.state, endingAt: single.end) { position throws(PortError) in
+            supervisor.starting()
+            return try single.entries(after: position, limit: BackupPage.mostRecords)
+        }
+        try single.becomeCopy()
+        return true
     }
 
     var port: any CoordinationStore {
@@ -46,16 +78,28 @@ enum ControllerStore {
         }
     }
 
-    /// Runs the store beside the controller, until one of them ends.
-    func run(beside body: @escaping @Sendable () async throws -> Void) async throws {
-        switch self {
-        case .sqlite: try await body()
-        case .etcd(let store, _):
-            try await withThrowingTaskGroup(of: Void.self) { group in
-                group.addTask { try await store.run() }
-                group.addTask { try await body() }
-                _ = try await group.next()
-                group.cancelAll()
+    /// Runs the store and its backups beside the controller, until one of them ends.
+    func run(
+        keeping shelf: BackupShelf?,
+        logger: Logger,
+        beside body: @escaping @Sendable () async throws -> Void
+    ) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            if case .etcd(let store, _) = self { group.addTask { try await store.run() } }
+            if let shelf { group.addTask { try await keep(shelf, logger) } }
+            group.addTask { try await body() }
+            _ = try await group.next()
+            group.cancelAll()
+        }
+    }
+
+    private func keep(_ shelf: BackupShelf, _ logger: Logger) async throws {
+        var shelf = shelf
+        let time = SystemTime()
+        while true {
+            try await time.sleep(until: time.now.instant + BackupShelf.period)
+            do throws(PortError) { try await shelf.renew(from: backups, at: time.wall) } catch {
+                logger.error("no backup was taken", metadata: ["reason": "\(error)"])
             }
         }
     }

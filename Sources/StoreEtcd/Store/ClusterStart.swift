@@ -72,8 +72,8 @@ struct ClusterStart: Sendable {
 ///
 /// The state is written last and at once, so that a controller that starts in between finds no state to continue from.
 package struct EtcdRestore: Sendable {
-    private let client: EtcdClient
-    private let keys: KeySpace
+    let client: EtcdClient
+    let keys: KeySpace
     private let bounds = EtcdBounds()
 
     package init(_ settings: EtcdSettings, cluster: String) throws(PortError) {
@@ -138,15 +138,11 @@ package struct EtcdRestore: Sendable {
             let all = TransactionAct(delete: DeleteRangeRequest(key: keys.all.key, rangeEnd: keys.all.end))
             _ = try await client.transact(TransactionRequest(success: [all]), .write)
         }
-        for batch in try batches(of: journal, behind: first(of: last.position)) { try await write(batch) }
+        var entries: [StoredEntry] = []
+        try journal.forEach(after: first(of: last.position)) { entries.append($0) }
+        for batch in Self.batches(of: entries) { _ = try await writeWithoutState(puts(of: batch)) }
         let end = JournalChain(position: last.position, hash: last.hash)
-        let start = ClusterStart(client: client, keys: keys)
-        let request = TransactionRequest(
-            compare: keys.state.map { start.nothing(in: $0) },
-            success: try ClusterStart.puts(journal.state, end, keys)
-        )
-        let (response, isDoubtful) = try await client.transact(request, .write)
-        guard response.succeeded == true || isDoubtful else {
+        guard try await writeWithoutState(try ClusterStart.puts(journal.state, end, keys)) else {
             throw PortError(.conditionFailed, "this cluster was started in etcd meanwhile: find out by whom")
         }
     }
@@ -157,14 +153,11 @@ package struct EtcdRestore: Sendable {
     }
 
     /// By fewer acts than etcd takes at once, and fewer bytes.
-    private func batches(
-        of journal: RestoredJournal,
-        behind position: JournalPosition
-    ) throws(PortError) -> [[StoredEntry]] {
+    static func batches(of entries: [StoredEntry]) -> [[StoredEntry]] {
         var batches: [[StoredEntry]] = []
         var batch: [StoredEntry] = []
         var length = 0
-        try journal.forEach(after: position) { entry throws(PortError) in
+        for entry in entries {
             if batch.count == 100 || length + entry.bytes.count > 500_000, !batch.isEmpty {
                 batches.append(batch)
                 (batch, length) = ([], 0)
@@ -175,10 +168,17 @@ package struct EtcdRestore: Sendable {
         return batches + [batch]
     }
 
-    private func write(_ entries: [StoredEntry]) async throws(PortError) {
-        let puts = entries.map {
-            TransactionAct(put: PutRequest(key: keys.key($0.position), value: JournalValue.encode($0)))
-        }
-        _ = try await client.transact(TransactionRequest(success: puts), .write)
+    func puts(of entries: [StoredEntry]) -> [TransactionAct] {
+        entries.map { TransactionAct(put: PutRequest(key: keys.key($0.position), value: JournalValue.encode($0))) }
+    }
+
+    /// Writes only while etcd has no state of this cluster, so that a running one is never written over.
+    ///
+    /// - Returns: `false` if nothing was written.
+    func writeWithoutState(_ acts: [TransactionAct]) async throws(PortError) -> Bool {
+        let start = ClusterStart(client: client, keys: keys)
+        let request = TransactionRequest(compare: keys.state.map { start.nothing(in: $0) }, success: acts)
+        let (response, isDoubtful) = try await client.transact(request, .write)
+        return response.succeeded == true || isDoubtful
     }
 }

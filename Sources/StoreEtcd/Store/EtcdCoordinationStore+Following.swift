@@ -194,6 +194,7 @@ extension EtcdCoordinationStore {
     private func tidy() async throws {
         var trimmed: UInt64 = 0
         var compacted: Int64 = 0
+        try await time.sleep(until: time.now.instant + bounds.firstTidyAfter)
         while true {
             try await time.sleep(until: time.now.instant + bounds.tidyEvery)
             do throws(PortError) {

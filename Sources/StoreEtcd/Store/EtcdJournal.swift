@@ -228,6 +228,8 @@ package struct EtcdBounds: Sendable {
     package var mostRevisions: Int64 = 200_000
     /// How often to check whether records can be removed.
     package var tidyEvery = Duration.seconds(10)
+    /// How long after its start a controller begins with that.
+    package var firstTidyAfter = Duration.zero
 
     package init() {}
 }
