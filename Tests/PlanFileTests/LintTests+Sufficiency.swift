@@ -153,6 +153,7 @@ extension LintTests {
             "note never-drilled scenarios.second"
         ),
         drill("hook, with: {region: west, hook: h}"),
+        drill("service.rollback, with: {region: west, service: api}", "warning not-for-drills drills.try.scenario"),
         drill("postgres.fence, with: {region: west, database: main}", "error not-for-drills drills.try.scenario"),
         LintSample(
             "communications:",

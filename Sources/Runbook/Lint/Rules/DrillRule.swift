@@ -26,6 +26,7 @@ struct DrillRule: LintRule {
             return losses.map { Finding(.error, .notForDrills, at: path, $0) } + windowFindings(drill, bound)
         }
         return obstacles(to: runbook).map { Finding(.error, .notForDrills, at: path, $0) }
+            + lastingChanges(in: runbook).map { Finding(.warning, .notForDrills, at: path, $0) }
     }
 
     // MARK: Drills that move the application
@@ -71,15 +72,30 @@ struct DrillRule: LintRule {
         }
     }
 
+    /// Steps that change what customers get, and that nothing takes back.
+    private func lastingChanges(in runbook: LintRunbook) -> [String] {
+        runbook.steps.compactMap { step, _ in
+            guard case .service(let action)? = step.action.agentStep else { return nil }
+            switch action {
+            case .rollback, .moveAlias, .restore:
+                return
+                    "its step \(step.id) really runs \(action.rawValue), and nothing undoes it; drill it in a staging application"
+            case .restart, .invalidate, .manifest, .compare: return nil
+            }
+        }
+    }
+
     private func untried(_ context: LintContext) -> [Finding] {
         let drilled = Set(context.plan.drills.map(\.scenario))
         return context.runbooks.compactMap { runbook in
             guard !runbook.scenario.movesRegion, !drilled.contains(runbook.scenario.id) else { return nil }
+            let isHarmless = obstacles(to: runbook).isEmpty && lastingChanges(in: runbook).isEmpty
             guard !runbook.scenario.when.verdicts.isEmpty else {
-                let message = "nothing starts this scenario; add it to drills, or write when: {verdict: …}"
+                let drill = isHarmless ? "add it to drills, or " : ""
+                let message = "nothing starts this scenario; \(drill)write when: {verdict: …}"
                 return Finding(.warning, .neverStarts, at: runbook.path, message)
             }
-            guard obstacles(to: runbook).isEmpty else { return nil }
+            guard isHarmless else { return nil }
             let message = "no drill tests this scenario; add it to drills"
             return Finding(.note, .neverDrilled, at: runbook.path, message)
         }
