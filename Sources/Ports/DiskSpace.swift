@@ -37,7 +37,7 @@ extension Supply {
                 percentLeft: space.percentLeft,
                 // A tenth of a large disk lasts for weeks.
                 enough: space.free < plenty ? 10 : 0,
-                advice: "remove what nobody needs there, or make it larger; when it is full, \(directory.use)"
+                advice: "free some space there, or make it larger; when it is full, \(directory.use)"
             )
         }
     }

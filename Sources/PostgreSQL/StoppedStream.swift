@@ -35,7 +35,7 @@ package struct StoppedStream: Hashable, Sendable {
             else { return nil }
             guard row.text("slot_type") != nil else {
                 return
-                    "its source lacks replication slot \(slot): run SELECT pg_create_physical_replication_slot('\(slot)') there"
+                    "its source lacks replication slot \(slot): run SELECT pg_create_physical_replication_slot('\(slot)') there\(host.isEmpty ? "" : ", on\(host)")"
             }
             return nil
         } catch {

@@ -132,6 +132,15 @@ class Servers:
         for host in hosts or self.hosts:
             host.append(f"{self.etc}/postgresql.conf", "".join(f"{name} = '{value}'\n" for name, value in settings.items()))
 
+    def use_certificate(self, pair: str) -> None:
+        """Both show it, and one follows the other only if it does."""
+        for host in self.hosts:
+            host.write("/etc/ssl/server.pem", pair, 0o600)
+            host.write("/etc/ssl/servers.crt", pair[pair.index("-----BEGIN CERTIFICATE"):], 0o644)
+            host.do("chown postgres /etc/ssl/server.pem")
+        self.set(ssl="on", ssl_cert_file="/etc/ssl/server.pem", ssl_key_file="/etc/ssl/server.pem")
+        self.source = " sslmode=verify-full sslrootcert=/etc/ssl/servers.crt"
+
     def allow(self, host: Host, *rules: str) -> None:
         file = f"{self.etc}/pg_hba.conf"
         host.write(file, "".join(f"{rule}\n" for rule in rules) + host.read(file))

@@ -89,7 +89,7 @@ def the_dns_key_was_exchanged(night: Night) -> None:
 def only_the_database_is_dead(night: Night) -> None:
     night.begin()
     night.home.do(f"systemctl stop {night.servers.unit}")
-    night.expect_page(CANNOT, "db down", night.home.known, "nothing happens by itself")
+    night.expect_page(CANNOT, "db down", night.home.known, f"systemctl start {night.servers.unit}", "nothing happens by itself")
     night.expect_status(CANNOT, "db down", "nothing happens by itself", command="holdfast failover")
     night.type_last_line()
     night.expect_served(night.away)
@@ -194,6 +194,25 @@ def the_password_for_replication_has_expired(night: Night) -> None:
     night.expect_status(CAN, "gets no writes", "password authentication failed")
     night.type_last_line()
     night.servers.sql(night.home, "ALTER ROLE rejoin VALID UNTIL 'infinity'")
+    night.expect_well()
+
+
+def the_certificate_for_replication_has_expired(night: Night) -> None:
+    company, servers = night.company, night.servers
+    company.install_hosts()
+    company.create_servers()
+    servers.use_certificate(valid := company.make_certificate())
+    servers.start_primary()
+    servers.copy()
+    company.draft_files()
+    night.begin()
+    servers.use_certificate(company.make_certificate(clock="faketime -f -40d"))
+    servers.sql(night.home, "SELECT pg_reload_conf(), pg_terminate_backend(pid) FROM pg_stat_replication")
+    night.expect_page(CAN, "gets no writes", "certificate verify failed")
+    night.expect_status(CAN, "gets no writes", "certificate verify failed")
+    night.type_last_line()
+    servers.use_certificate(valid)
+    servers.sql(night.home, "SELECT pg_reload_conf()")
     night.expect_well()
 
 

@@ -56,7 +56,11 @@ extension LocalCheckRunner {
                 return Observation(outcome: .passed, summary: "", took: took)
                     .warning("no connection is left for others: \(failure.message)")
             }
-            return Observation(outcome: failure.isOurs ? .notRun : .failed, summary: failure.message, took: took)
+            guard !failure.isOurs else { return Observation(outcome: .notRun, summary: failure.message, took: took) }
+            let stopped = databases.commandToStart(DatabaseName(name)).map {
+                "its server does not run; on its host: \($0)"
+            }
+            return Observation(outcome: .failed, summary: stopped ?? failure.message, took: took)
         }
     }
 

@@ -51,12 +51,18 @@ struct BriefingText {
     }
 
     /// When no controller answers.
-    static func withoutControllers(about application: ApplicationID?) -> [StyledText] {
+    static func withoutControllers(at addresses: [String], about application: ApplicationID?) -> [StyledText] {
         [
             doubt(about: application, "no controller answers"),
             "  If most controllers are down, the fences close within seconds and no one can write. Nothing moves, and Holdfast pages no one.",
             "  Writes go on by themselves when the controllers are back.", "",
-        ] + lines(of: Briefing.Next("on the host of each controller", "systemctl start holdfast-controller"))
+        ]
+            + lines(
+                of: Briefing.Next(
+                    "if your own network is well, on the host of each controller (\(addresses.joined(separator: ", ")))",
+                    "systemctl start holdfast-controller"
+                )
+            )
     }
 
     /// Whether a line of the rest would only repeat the beginning.

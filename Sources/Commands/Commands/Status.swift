@@ -53,7 +53,7 @@ struct StatusCommand: RunnableCommand {
             return try await cluster.answerAndFailure(to: .status)
         } catch {
             guard error.outcome == .noQuorumOrLeader, output.output == .text else { throw error }
-            environment.print(BriefingText.withoutControllers(about: application))
+            environment.print(BriefingText.withoutControllers(at: cluster.addresses, about: application))
             throw error
         }
     }

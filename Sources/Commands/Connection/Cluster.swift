@@ -39,6 +39,9 @@ final class Cluster: Sendable {
         self.reach = reach
     }
 
+    /// Where it looks for controllers.
+    var addresses: [String] { links.map(\.address) }
+
     /// Asks, and shows after two seconds that it waits.
     ///
     /// - Returns: the answer of a controller, even if it refuses.
@@ -130,7 +133,7 @@ final class Cluster: Sendable {
         guard environment.terminal.isErrorInteractive, (try? await environment.wait(Self.patience)) != nil else {
             return
         }
-        environment.terminal.writeError("waiting for \(links.map(\.address).joined(separator: ", ")) …\n")
+        environment.terminal.writeError("waiting for \(addresses.joined(separator: ", ")) …\n")
     }
 
     private func read(_ body: [UInt8], from link: any OperatorLink) throws(PortError) -> OperatorAnswer {

@@ -73,6 +73,15 @@ package final class DatabaseLooks: Sendable {
         return isLocal(name) == false
     }
 
+    /// The command that starts a server of this host which does not run; `nil` also while it is rebuilt, and must stay down.
+    package func commandToStart(_ name: DatabaseName) -> String? {
+        guard let server = definitions[name]?.server else { return nil }
+        let files = ServerFiles(server) { _ in }
+        let isLeftAlone = [files.mark, "\(files.aside)/lock"].allSatisfy { (try? files.exists($0)) == false }
+        guard isLeftAlone, ServerProcesses(data: files.data).isEmpty else { return nil }
+        return server.start.words.map(ShellText.word).joined(separator: " ")
+    }
+
     /// Whether its connection string leads to this host; `nil` where it has none.
     private func isLocal(_ name: DatabaseName) -> Bool? {
         let text = try? definitions[name]?.place.connectionString(of: name, in: environment)

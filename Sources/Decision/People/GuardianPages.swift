@@ -43,7 +43,7 @@ extension People {
                     "agent \(claim.agent) knows epoch \(claim.epoch), the store has \(epoch)"
                 } + [
                     "if the store was set back to an older state: stop the controllers and run holdfast restore with the last backup",
-                    "if an agent is wrong: holdfast agents drain",
+                    "if an agent is wrong: holdfast agents drain \(keeper.guardiansAhead[0].agent) --reason …",
                 ]
             )
         }

@@ -1,5 +1,6 @@
 import Decision
 import Domain
+import Foundation
 import OperatorAPI
 import TestSupport
 import Testing
@@ -36,6 +37,35 @@ import Testing
         #expect(cluster.answers.last?.outcome == .done, "\(command): \(answer?.message ?? "")")
         #expect(cluster.writableRegions == ["b"] && cluster.dnsRegion == "b")
         #expect(cluster.briefing?.service == .served)
+    }
+
+    /// A real run gives other times in every text. So each scenario names the golden file that has the same trouble.
+    @Test func everyScenarioOfTheLaboratoryHasItsReviewedText() throws {
+        let (stories, briefings) = ("Tests/SimulationTests/Scenarios", "Tests/DecisionTests/Cluster/Briefings")
+        let texts = [
+            "a_dead_primary_loses_no_more_than_was_foretold":
+                "\(briefings)/the-standby-is-far-behind-and-the-active-region-dies.txt",
+            "a_late_dns_write_of_a_paused_leader_is_refused": "\(stories)/f03-late-leader-wakes.story",
+            "a_leader_that_dies_mid_runbook_is_replaced":
+                "\(briefings)/the-controller-dies-in-the-middle-of-a-failover.txt",
+            "a_lost_region_writes_nothing_while_the_other_does": "\(stories)/f01-active-region-cut-off-for-43s.story",
+            "a_synchronous_standby_loses_nothing_that_was_confirmed":
+                "\(briefings)/a-region-has-died-and-the-other-has-taken-over.txt",
+            "all_of_etcd_is_lost_and_a_backup_restored": "\(stories)/f15-control-plane-restored.story",
+            "doubtful_evidence_moves_nothing": "\(briefings)/the-controller-hears-no-other-region.txt",
+            "lost_disks_cost_neither_orders_nor_a_failover": "\(stories)/f15-disk-of-store-full.story",
+            "monitoring_has_no_gap_when_the_leader_dies": "\(stories)/f02-leader-dies-with-region.story",
+            "planned_restarts_interrupt_no_orders": "\(briefings)/the-controller-is-restarted-by-plan.txt",
+            "two_operators_break_the_glass_without_a_majority": "\(stories)/f07-two-persons-break-the-glass.story",
+        ]
+        let root = Golden().folder.appending(path: "../../..")
+        for file in try FileManager.default.contentsOfDirectory(
+            atPath: root.appending(path: "deploy/lab.d/scenarios").path
+        )
+        where file.hasSuffix(".py") {
+            let text = try #require(texts[String(file.dropLast(3))], "\(file) needs a trouble or a story")
+            #expect(try String(contentsOf: root.appending(path: text), encoding: .utf8).contains("Customers "))
+        }
     }
 
     /// What the command line makes of it.
@@ -124,7 +154,7 @@ import Testing
 
     @Test func stoppedStandbyIsPagedOnceUntilItFollowsAgain() throws {
         let cluster = Cluster.healthy(.measured())
-        func count(_ severity: Notification.Severity) -> Int {
+        func count(_ severity: Domain.Notification.Severity) -> Int {
             cluster.pages.count { $0.severity == severity && $0.title.contains("b gets no writes from a") }
         }
         cluster.gauges = ["a": 0, "b": 0]

@@ -141,6 +141,16 @@ struct Trouble: Sendable, CustomTestStringConvertible {
             $0.introduce("b1") { $0.shortages = [Shortage("the disk of /var/lib/postgresql", "nothing is left")] }
             $0.unready = ["b"]
         },
+        Trouble(testDescription: "the controller dies in the middle of a failover", service: .served) { cluster in
+            cluster.kill("a")
+            _ = cluster.run(atMost: .seconds(60)) { cluster.epoch == 2 }
+            cluster.restartController()
+        },
+        Trouble(testDescription: "the controller is restarted by plan", service: .served) {
+            $0.stopController()
+            $0.run(for: .seconds(20))
+            $0.restartController()
+        },
         Trouble(testDescription: "the standby region dies", service: .served) { $0.kill("b") },
         Trouble(testDescription: "it is frozen", service: .served) {
             _ = $0.ask(.freeze(application: "app", reason: "audit", duration: nil))

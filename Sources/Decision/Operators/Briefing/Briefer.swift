@@ -251,10 +251,12 @@ struct Briefer {
             briefing.waitsFor = "reports of agents to controller \(recovery.settings.id): nothing moves without them"
             return briefing
         }
+        let ofAgent = renewal ?? startOfAgent
         var briefing = make(
             .action,
-            "something needs a repair",
-            next: renewal ?? startOfAgent ?? firstIncident ?? .agents
+            ofAgent == nil
+                ? "something needs a repair" : "a host in \(active) may refuse writes, since its agent is away",
+            next: ofAgent ?? firstIncident ?? .agents
         )
         briefing.wrong += incidentLines
         briefing.waitsFor = "a repair: nothing happens by itself, since \(active) counts as healthy"
@@ -318,6 +320,7 @@ struct Briefer {
     private func withReasons(_ briefing: Briefing) -> Briefing {
         var briefing = briefing
         briefing.next.command = briefing.next.command.withReason(outage)
+        briefing.wrong = briefing.wrong.map { $0.withReason(outage) }
         briefing.choices = briefing.choices.map { Briefing.Choice($0.text, command: $0.command?.withReason(outage)) }
         return briefing
     }

@@ -61,7 +61,10 @@ extension Briefer {
     /// Where an agent of the active region is missing only for its certificate.
     var renewal: Briefing.Next? {
         recovery.people.firstRenewal(in: active).map {
-            Briefing.Next("to renew the agent's certificate, where you keep the folder pki", $0)
+            Briefing.Next(
+                "to renew the certificate, in the directory of holdfast init; then copy the files that it names, and reload the agent",
+                $0
+            )
         }
     }
 
