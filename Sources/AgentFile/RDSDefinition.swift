@@ -48,7 +48,7 @@ package struct RDSDefinition: Sendable, Codable {
 
     static func validate(_ instance: String, at place: String, _ key: String = "instance") throws(PortError) {
         guard instance.wholeMatch(of: /[A-Za-z][A-Za-z0-9-]*/) == nil else { return }
-        throw PortError(.rejected, "\(place).\(key): write its identifier only, such as printapp-db-replica")
+        throw PortError(.rejected, "\(place).\(key): write its identifier only, such as shop-db-replica")
     }
 }
 

@@ -57,7 +57,7 @@ package struct ServiceDefinition: Sendable, Codable {
             throw PortError(.rejected, "\(place): write one of unit, lambda, cloudfront, s3 or cloudformation")
         }
         if let unit, unit.wholeMatch(of: /[A-Za-z0-9@:_.\\-]+/) == nil || unit.hasPrefix("-") {
-            throw PortError(.rejected, "\(place).unit: write the name of a unit, such as printapp.service")
+            throw PortError(.rejected, "\(place).unit: write the name of a unit, such as shop.service")
         }
         if let lambda { try Self.validate(lambda, at: "\(place).lambda") }
         if let id = cloudFront?.own.distribution, id.wholeMatch(of: /[A-Z0-9]+/) == nil {
@@ -85,7 +85,7 @@ package struct ServiceDefinition: Sendable, Codable {
         at place: String
     ) throws(PortError) {
         guard lambda.own.function.wholeMatch(of: /[A-Za-z0-9_-]+/) != nil else {
-            throw PortError(.rejected, "\(place).function: write its name only, such as printapp-api")
+            throw PortError(.rejected, "\(place).function: write its name only, such as shop-api")
         }
         guard lambda.own.alias?.wholeMatch(of: /[A-Za-z0-9_-]+/) != nil || lambda.own.alias == nil else {
             throw PortError(.rejected, "\(place).alias: write its name, such as live")
@@ -112,12 +112,12 @@ package struct StackDefinition: Sendable, Codable {
     /// - Throws: ``PortError/Code/rejected`` naming the setting to correct.
     func validate(at place: String) throws(PortError) {
         guard stack.wholeMatch(of: /[A-Za-z][A-Za-z0-9-]*/) != nil else {
-            throw PortError(.rejected, "\(place).stack: write its name, such as printapp")
+            throw PortError(.rejected, "\(place).stack: write its name, such as shop")
         }
         guard !template.isEmpty, !template.hasPrefix("/") else {
             throw PortError(
                 .rejected,
-                "\(place).template: write its path inside the repository, such as aws/printapp.yaml"
+                "\(place).template: write its path inside the repository, such as aws/shop.yaml"
             )
         }
         guard revision?.wholeMatch(of: /[A-Za-z0-9][A-Za-z0-9._\/-]*/) != nil || revision == nil else {

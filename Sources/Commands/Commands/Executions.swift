@@ -47,7 +47,7 @@ private struct ExecutionsShowCommand: RunnableCommand {
             """
     )
 
-    @Argument(help: "The execution, such as printapp-1; holdfast executions lists them.") var execution: ExecutionID
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
@@ -69,7 +69,7 @@ private struct ExecutionsFollowCommand: RunnableCommand {
             """
     )
 
-    @Argument(help: "The execution, such as printapp-1; holdfast executions lists them.") var execution: ExecutionID
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
@@ -94,7 +94,7 @@ private struct ExecutionsAbortCommand: OrderCommand {
             """
     )
 
-    @Argument(help: "The execution, such as printapp-1; holdfast executions lists them.") var execution: ExecutionID
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
@@ -113,7 +113,7 @@ private struct ExecutionsRetryCommand: OrderCommand {
             """
     )
 
-    @Argument(help: "The execution, such as printapp-1; holdfast executions lists them.") var execution: ExecutionID
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @Argument(help: "The step's id in the runbook.") var step: StepID
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions
@@ -133,7 +133,7 @@ private struct ExecutionsSkipCommand: OrderCommand {
             """
     )
 
-    @Argument(help: "The execution, such as printapp-1; holdfast executions lists them.") var execution: ExecutionID
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
     @Argument(help: "The step's id in the runbook.") var step: StepID
     @OptionGroup var reason: ReasonOptions
     @OptionGroup var connection: ConnectionOptions

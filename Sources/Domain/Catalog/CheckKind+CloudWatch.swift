@@ -50,7 +50,7 @@ extension CheckKind {
             parameters: [
                 .required("namespace", .text, "such as AWS/Lambda"),
                 .required("metric", .text, "its name, such as Errors"),
-                .optional("dimensions", .settings, "the metric's dimensions, such as {FunctionName: printapp-api}"),
+                .optional("dimensions", .settings, "the metric's dimensions, such as {FunctionName: shop-api}"),
                 .optional(
                     "statistic",
                     .choice(["Sum", "Average", "Maximum", "Minimum", "SampleCount"]),
@@ -73,7 +73,7 @@ extension CheckKind {
         entry: CatalogEntry(
             meaning: "Searches Amazon CloudWatch Logs, and fails while there are too many matches.",
             parameters: [
-                .required("group", .text, "the log group, such as /aws/lambda/printapp-api"),
+                .required("group", .text, "the log group, such as /aws/lambda/shop-api"),
                 .required("pattern", .text, "what to look for, as CloudWatch Logs writes filters, such as ERROR"),
                 .optional("within", .duration, "how far back; default: 5m"),
                 .optional("above", .number(0...10_000), "fails if there are more; default: 0"),

@@ -43,7 +43,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         timeout: .seconds(120)
     )
     private static let rollbackEntry = entry(
-        "Leads the alias of a Lambda function to the version before the present one.",
+        "Rolls a Lambda function back to its previous version, by its alias.",
         .optional("version", .text, "another version, such as 41"),
         timeout: .seconds(120),
         outputs: .namedByStep
@@ -60,7 +60,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         timeout: .seconds(1800)
     )
     private static let restoreEntry = entry(
-        "Brings back the objects of an S3 bucket that were deleted or overwritten, from their earlier versions.",
+        "Restores deleted or overwritten objects of an S3 bucket from their earlier versions.",
         .optional("prefix", .text, "only keys that begin with this"),
         .optional(
             "since",
@@ -70,7 +70,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         timeout: .seconds(6 * 3600)
     )
     private static let manifestEntry = entry(
-        "Writes down which objects an S3 bucket has now, for the check of the same name and for s3.restore.",
+        "Records which objects an S3 bucket has now, for the check of the same name and for s3.restore.",
         timeout: .seconds(3600)
     )
 
