@@ -16,7 +16,8 @@ struct Holdfast {
             terminal: HostTerminal(type: environment["TERM"]),
             connect: { settings throws(PortError) in try ControllerLinks.all(settings) },
             openJournal: { path throws(PortError) in SQLiteJournal(path) },
-            backups: BackupFiles()
+            backups: BackupFiles(),
+            onHost: SecureShell.run
         )
         let code = await code(of: CommandLineTool(commandEnvironment), for: Array(CommandLine.arguments.dropFirst()))
         exit(code)

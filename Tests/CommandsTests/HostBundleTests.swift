@@ -1,4 +1,6 @@
+import Domain
 import Foundation
+import Host
 import TestSupport
 import Testing
 
@@ -15,7 +17,9 @@ struct HostBundleTests {
         root = try Scratch()
         try bench.write("key \"holdfast\" { secret \"c2VjcmV0\"; };\n", to: "dns.key")
         let dns = ["--dns", "shop.example.com", "--dns-server", "ns1.example.net", "--dns-key", bench.path("dns.key")]
-        let run = await bench.run(["init", "acme", "--dir", bench.path("acme")] + InitTests.regions + dns)
+        // Bundles look at the real clock.
+        let options = ["--dir", bench.path("acme"), "--postgres", "15/main"] + InitTests.regions + dns
+        let run = await bench.run(["init", "acme"] + options, time: SystemTime())
         #expect(run.code == 0, "\(run.error)")
         for folder in ["etc", "usr/bin"] {
             try FileManager.default.createDirectory(atPath: root.file(folder), withIntermediateDirectories: true)
@@ -27,33 +31,97 @@ struct HostBundleTests {
     private func bundle(_ host: String) -> String { bench.path("acme/hosts/\(host)") }
 
     /// Runs a bundle as `ssh HOST sh < BUNDLE` does.
-    private func setUp(_ host: String) throws -> Program {
-        try Program("sh", "-c", "DESTDIR=\(root.path) PATH=\(root.path)/tools:$PATH sh < \(bundle(host))")
+    private func setUp(_ host: String, _ part: String = "") throws -> Program {
+        try Program("sh", "-c", "DESTDIR=\(root.path) PATH=\(root.path)/tools:$PATH sh -s \(part) < \(bundle(host))")
     }
 
     private func attributes(_ name: String) throws -> [FileAttributeKey: Any] {
         try FileManager.default.attributesOfItem(atPath: root.file("etc/holdfast/\(name)"))
     }
 
-    @Test(arguments: ["10.1.0.5", "10.3.0.5", "10.3.0.6"])
+    @Test(arguments: ["10.1.0.5", "10.1.0.6", "10.2.0.5", "10.3.0.5", "10.3.0.6"])
     func shellcheckFindsNothing(host: String) throws {
         let check = try Program("shellcheck", bundle(host))
         #expect(check.status == 0, "\(check.output)")
     }
 
+    /// AWS takes 16 KiB of user data, and cloud-init unpacks it.
+    @Test(arguments: ["10.1.0.5", "10.1.0.6"])
+    func aPackedBundleFitsIntoUserData(host: String) throws {
+        let size = try Program("sh", "-c", "gzip -c \(bundle(host)) | wc -c").output.split(separator: "\n").first
+        #expect(try #require(size.flatMap { Int($0) }) < 16_384)
+    }
+
+    @Test func aContainerGetsOnlyItsOwnPart() throws {
+        try root.remove("usr/bin/holdfast-controller")
+        #expect(try setUp("10.3.0.5", "agents").output.contains("there is no part agents"))
+        #expect(try setUp("10.3.0.5", "agent").status == 0)
+        let names = try FileManager.default.contentsOfDirectory(atPath: root.file("etc/holdfast")).sorted()
+        #expect(names == ["agent.crt", "agent.key", "agent.yaml", "ca.crl", "ca.crt", "host"])
+    }
+
+    @Test func anExpiredBundleReplacesNoCertificate() throws {
+        let run = try Program("sh", "-c", "DESTDIR=\(root.path) faketime +366days sh < \(bundle("10.3.0.5"))")
+        #expect(run.status == 1 && run.output.contains("add-host --renew"), "\(run.output)")
+        #expect(!root.exists("etc/holdfast"))
+    }
+
+    @Test func aLaterControllerTakesThePlaceOfTheOneInTheBundle() throws {
+        var stored = try StoredBundle(bundle("10.3.0.5"))
+        for region in ["first", "second"] {
+            let part = HostBundle.Part(
+                program: .controller,
+                commands: [HostBundle.put("controller.yaml", "region: \(region)")]
+            )
+            let end = SystemTime().wall + .seconds(3600)
+            stored.replaceController(
+                by: HostBundle(
+                    host: try HostAddress("10.3.0.5"),
+                    cluster: "acme",
+                    common: [HostBundle.put("ca.crl", region)],
+                    end: end,
+                    parts: [part]
+                )
+            )
+        }
+        stored.replace("ca.crl", with: "newest\n")
+        try stored.save()
+        #expect(try setUp("10.3.0.5", "agent").status == 0)
+        let run = try setUp("10.3.0.5")
+        #expect(
+            run.status == 0 && !run.output.contains("start holdfast-controller") && !run.output.contains("different"),
+            "\(run.output)"
+        )
+        #expect(
+            root.exists("etc/holdfast/agent.key") && root.text("etc/holdfast/controller.yaml") == "region: second\n"
+        )
+        #expect(root.text("etc/holdfast/ca.crl") == "newest\n")
+    }
+
+    @Test func aHostDoesNotTakeTheBundleOfAnother() throws {
+        #expect(try setUp("10.1.0.6").status == 0)
+        let own = root.text("etc/holdfast/agent.crt")
+        #expect(try setUp("10.2.0.6").output.contains("is set up as 10.1.0.6, not 10.2.0.6"))
+        #expect(root.text("etc/holdfast/agent.crt") == own)
+    }
+
     @Test func everyFileHasItsOwnerAndMode() throws {
-        let set = try setUp("10.3.0.5")
+        let set = try setUp("10.1.0.6")
         #expect(set.status == 0, "\(set.output)")
         let names = Set(try FileManager.default.contentsOfDirectory(atPath: root.file("etc/holdfast")))
-        let keys: Set = ["agent.key", "controller.key", "dns.key"]
-        let others: Set = ["agent.crt", "agent.yaml", "ca.crl", "ca.crt", "controller.crt", "controller.yaml"]
+        let keys: Set = ["agent.key", "controller.key", "dns.key", "database.dsn", "etcd.key"]
+        let others: Set = [
+            "agent.crt", "agent.yaml", "ca.crl", "ca.crt", "controller.crt", "controller.yaml", "host", "etcd.env",
+            "etcd.crt",
+            "etcd-ca.crt", "etcd-ca.crl",
+        ]
         #expect(names == keys.union(others))
         for name in names {
             let attributes = try attributes(name)
             #expect(attributes[.posixPermissions] as? Int == (keys.contains(name) ? 0o600 : 0o644), "\(name)")
             // Only root can give files away.
             guard geteuid() == 0 else { continue }
-            let isControllers = ["controller.key", "dns.key"].contains(name)
+            let isControllers = ["controller.key", "dns.key", "etcd.key"].contains(name)
             #expect(attributes[.ownerAccountID] as? Int == (isControllers ? 4711 : 0), "\(name)")
         }
         let key = try Program("openssl", "pkey", "-noout", "-in", root.file("etc/holdfast/agent.key"))
@@ -61,19 +129,19 @@ struct HostBundleTests {
     }
 
     @Test func aSecondRunChangesNothingAndKeepsWhatDiffered() throws {
-        #expect(try setUp("10.1.0.5").status == 0)
+        #expect(try setUp("10.3.0.6").status == 0)
         let count = try FileManager.default.contentsOfDirectory(atPath: root.file("etc/holdfast")).count
-        #expect(try setUp("10.1.0.5").status == 0)
+        #expect(try setUp("10.3.0.6").status == 0)
         #expect(try FileManager.default.contentsOfDirectory(atPath: root.file("etc/holdfast")).count == count)
 
         try root.write("etc/holdfast/agent.yaml", "mine: true\n")
-        let third = try setUp("10.1.0.5")
+        let third = try setUp("10.3.0.6")
         let names = try FileManager.default.contentsOfDirectory(atPath: root.file("etc/holdfast"))
         let kept = try #require(names.first { $0.hasPrefix("agent.yaml.") })
         #expect(names.count == count + 1)
         #expect(root.text("etc/holdfast/\(kept)") == "mine: true\n")
         #expect(third.output.contains(kept))
-        #expect(root.text("etc/holdfast/agent.yaml")?.hasPrefix("controllers: [\"10.3.0.5\"]\n") == true)
+        #expect(root.text("etc/holdfast/agent.yaml")?.hasPrefix("controllers: [\"10.3.0.5\", ") == true)
     }
 
     /// Two hosts with one certificate throw each other out.
@@ -97,14 +165,22 @@ struct HostBundleTests {
         for folder in ["run/systemd/system", "tools"] {
             try FileManager.default.createDirectory(atPath: root.file(folder), withIntermediateDirectories: true)
         }
-        _ = try root.script("tools/systemctl", "echo \"$@\" >> \(root.path)/orders")
+        let script =
+            #"case $1 in is-active) [ -e "$0.runs" ] ;; enable) echo "$@" >>"$0.enabled" ;; *) echo "$@" >>"$0.orders" ;; esac"#
+        _ = try root.script("tools/systemctl", script)
         func orders() throws -> [String] {
-            defer { try? root.remove("orders") }
+            defer { try? root.remove("tools/systemctl.orders") }
             #expect(try setUp("10.3.0.5").status == 0)
-            return (root.text("orders") ?? "").split(separator: "\n").map(String.init)
+            return (root.text("tools/systemctl.orders") ?? "").split(separator: "\n").map(String.init)
         }
-        let enabled = ["enable --quiet holdfast-controller", "enable --quiet holdfast-agent holdfast-boot-fence"]
-        #expect(try orders() == [enabled[0], "restart holdfast-controller", enabled[1], "restart holdfast-agent"])
-        #expect(try orders() == [enabled[0], "start holdfast-controller", enabled[1], "start holdfast-agent"])
+        #expect(
+            try orders() == [
+                "restart holdfast-etcd", "restart holdfast-controller --no-block", "restart holdfast-agent",
+            ]
+        )
+        let enabled = ["holdfast-etcd", "holdfast-controller", "holdfast-agent holdfast-boot-fence"]
+        #expect(root.text("tools/systemctl.enabled") == enabled.map { "enable --quiet \($0)\n" }.joined())
+        try root.write("tools/systemctl.runs", "")
+        #expect(try orders() == ["start holdfast-etcd", "start holdfast-controller", "start holdfast-agent"])
     }
 }

@@ -31,14 +31,30 @@ struct InitTests {
     }
 
     @Test func scpGetsAddressesOfIPv6InBrackets() async throws {
-        let run = await set(
-            try Bench(),
-            ["--active", "a=2001:db8::5", "--standby", "b=b1", "--witness", "c=2001:db8:3::5"]
-        )
+        let places = ["--active", "a=2001:db8::5", "--standby", "b=b1", "--witness", "c=2001:db8:3::5"]
+        let run = await set(try Bench(), places + ["--controllers", "1"])
         #expect(run.output.contains(#"scp holdfast-agent_*.deb "root@[$host]:" && ssh root@$host "#), "\(run.output)")
         #expect(
             run.output.contains(#"scp holdfast-controller_*.deb "root@[2001:db8:3::5]:" && ssh root@2001:db8:3::5 "#)
         )
+    }
+
+    @Test(arguments: [
+        ([], #"["10.3.0.5", "10.1.0.6", "10.2.0.6"]"#), (["--controllers", "1"], #"["10.3.0.5"]"#),
+        (["--controller", "eu-west-1=c.example.com"], #"["c.example.com"]"#),
+        (
+            ["--controller", "eu-west-1=c.example.com", "--controllers", "3"],
+            #"["c.example.com", "10.1.0.6", "10.2.0.6"]"#
+        ),
+    ])
+    func aSingleControllerIsAskedForAndWarnedOf(options: [String], controllers: String) async throws {
+        let bench = try Bench()
+        let run = await set(bench, Self.regions + options)
+        let files = try files(bench.path("acme"))
+        let isSingle = !controllers.contains(",")
+        #expect(files["operator/config.yaml"] == "controllers: \(controllers)\n")
+        #expect(run.error.contains("customers cannot write after 15 s") == isSingle)
+        #expect(files["shop.yaml"]?.contains("ttl: 15s") == isSingle)
     }
 
     // MARK: The first plan
@@ -63,9 +79,11 @@ struct InitTests {
         let dns = ["--dns", "shop.example.com", "--dns-server", "ns1.example.net", "--dns-key", bench.path("dns.key")]
         let alerts = ["--alerts", "https://alerts.example.net/holdfast?team=shop&key=1"]
         let environment = bench.commandEnvironment(FakeTime(), FakeTerminal())
-        for choice in 0..<8 {
+        for choice in 0..<16 {
             let (hasTakeOver, hasDNS, hasAlerts) = (choice & 1 > 0, choice & 2 > 0, choice & 4 > 0)
-            let more = (hasTakeOver ? takeOver : []) + (hasDNS ? dns : []) + (hasAlerts ? alerts : [])
+            let more =
+                (hasTakeOver ? takeOver : []) + (hasDNS ? dns : []) + (hasAlerts ? alerts : [])
+                + (choice & 8 > 0 ? ["--postgres", "15/main"] : [])
             let plan = try FirstPlan(await InitOptions.parse(["acme"] + options + more).outline(in: environment))
             let left = (hasTakeOver || hasDNS ? [] : ["clients-not-led"]) + (hasAlerts ? [] : ["nobody-told"])
             #expect(Set(plan.warnings.map(\.code.rawValue)) == Set(left), "\(more): \(plan.text)")
@@ -75,7 +93,7 @@ struct InitTests {
     /// People read it there first.
     @Test func thePlanOfTheGuideIsTheOneOfInit() async throws {
         let bench = try Bench()
-        #expect(await set(bench).code == 0)
+        #expect(await set(bench, Self.regions + ["--postgres", "15/main"]).code == 0)
         let text = try String(contentsOfFile: bench.path("acme/shop.yaml"), encoding: .utf8)
         let page = try #require(try Guide().pages.first { $0.file.lastPathComponent == "first-plan.md" })
         #expect(page.code.contains(text.split(separator: "\n").joined(separator: "\n")), "\(text)")
@@ -166,18 +184,55 @@ struct InitTests {
         #expect(elsewhere.error.contains("agents/us-north-1.yaml"))
     }
 
+    @Test func aRenewedBundleHasOtherCertificatesAndIsOtherwiseTheSame() async throws {
+        let bench = try Bench()
+        #expect(await set(bench).code == 0)
+        let path = bench.path("acme/hosts/10.1.0.6")
+        var expected = try StoredBundle(path)
+        let run = await bench.run(["add-host", "us-east-1=10.1.0.6", "--renew", "--dir", bench.path("acme")])
+        #expect(run.code == 0, "\(run.error)")
+        let renewed = try files(bench.path("acme"))
+        for (program, holder) in [("agent", "agent-us-east-1-10.1.0.6"), ("controller", "controller-c2")] {
+            for name in ["crt", "key"] {
+                let issued = try #require(renewed["pki/issued/\(holder).\(name)"])
+                #expect(expected.file("\(program).\(name)") != issued)
+                expected.replace("\(program).\(name)", with: issued)
+            }
+        }
+        try expected.save()
+        #expect(try files(bench.path("acme")) == renewed)
+    }
+
+    @Test func etcdTrustsNoCertificateOfAnAgentOrAnOperator() async throws {
+        let bench = try Bench()
+        #expect(await set(bench).code == 0)
+        func isTrusted(_ file: String) throws -> Bool {
+            let authority = bench.path("acme/pki/etcd/ca.crt")
+            return try Program(
+                "openssl",
+                "verify",
+                "-no_check_time",
+                "-CAfile",
+                authority,
+                bench.path("acme/\(file).crt")
+            ).status == 0
+        }
+        #expect(try isTrusted("pki/etcd/issued/controller-c2"))
+        #expect(try !isTrusted("pki/issued/agent-us-east-1-10.1.0.6") && !isTrusted("operator/operator"))
+    }
+
     // MARK: Answers
 
     @Test func questionsAndOptionsGiveTheSamePlan() async throws {
         let lines = [
             "acme", "shop", "us-east-1=10.1.0.5, 10.1.0.6", "us-west-2", "us-west-2=10.2.0.5,10.2.0.6",
-            "eu-west-1=10.3.0.5,10.3.0.6", "", "", "5432/", " 8080/health ", "", "", "",
+            "eu-west-1=10.3.0.5,10.3.0.6", "2", "", "", "", "15/main", "5432/", " 8080/health ", "", "", "",
         ]
         let bench = try Bench(terminal: { FakeTerminal(isInteractive: true, lines: lines) })
         let asked = await bench.run(["init", "--dir", bench.path("acme")])
         #expect(asked.code == 0, "\(asked.output)\(asked.error)")
         let told = try Bench()
-        #expect(await set(told, Self.regions + ["--web", "8080/health"]).code == 0)
+        #expect(await set(told, Self.regions + ["--web", "8080/health", "--postgres", "15"]).code == 0)
         let paths = ["shop.yaml", "agents/us-east-1.yaml", "operator/config.yaml"]
         let (first, second) = (try files(bench.path("acme")), try files(told.path("acme")))
         for path in paths { #expect(first[path] == second[path] && first[path] != nil) }
@@ -197,6 +252,11 @@ struct InitTests {
         (["--active", "a=h1", "--standby", "a=h2"], "another role"),
         (["--active", "a=h1", "--standby", "b=h2"], "--controller: there is no witness"),
         (["--active", "a=h1", "--standby", "b=h2", "--controller", "a=h1"], "would fail with a"),
+        (["--active", "a=h1", "--standby", "b=h2", "--controller", "c=h1"], "h1 is in a region that serves"),
+        (regions + ["--controllers", "2"], "--controllers: write 3, or 1"),
+        (regions + ["--postgres", "main"], "--postgres: write VERSION/CLUSTER"),
+        (regions + ["--postgres", "15/a b; rm"], "--postgres: write VERSION/CLUSTER"),
+        (regions + ["--postgres", "14/main"], "15 or newer"),
         (regions + ["--writes", "80"], "no failover would succeed"),
         (regions + ["--web", "health"], "--web: write PORT"),
         (regions + ["--writes", "0"], "--writes: "),

@@ -87,7 +87,7 @@ class Company:
         """`holdfast init`, the bundles, and what the guide has people add to them."""
         regions = zip(("active", "standby", "witness"), self.regions, strict=True)
         places = " ".join(f"--{role} {site.name}={','.join(host.known for host in site.hosts)}" for role, site in regions)
-        self.desk.do(f"holdfast init acme --application shop --operator ada {places} --writes {self.servers.port} "
+        self.desk.do(f"holdfast init acme --application shop --operator ada --controllers 1 {places} --writes {self.servers.port} "
                      f"--dns {NAME} --dns-server {self.names.host.known} --dns-key dns.key")
         side_by_side(lambda host: host.do("sh", self.desk.read(f"/srv/acme/hosts/{host.known}")), self.agents)
         for host in self.agents:
@@ -156,10 +156,10 @@ class Company:
         host.write("/etc/holdfast/agent.crt", self.desk.do(f"cat {issued['certificate']}"))
         host.write("/etc/holdfast/agent.key", self.desk.type(f"cat {issued['key']}", is_noted=False).text)
 
-    def make_certificate(self) -> str:
-        """A key, and a certificate for both databases' hosts that no authority has signed."""
+    def make_certificate(self, clock: str = "") -> str:
+        """A key, and a certificate for both databases' hosts that no authority has signed. It lasts 30 days by that clock."""
         names = ",".join(f"{'DNS' if host.name else 'IP'}:{host.known}" for host in self.servers.hosts)
-        return self.desk.do("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=shop "
+        return self.desk.do(f"{clock} openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=shop "
                             f"-addext subjectAltName={names}")
 
     def name_hosts(self, ending: str = f".{ZONE}") -> None:

@@ -40,6 +40,19 @@ struct ConnectionOptions: ParsableArguments {
             throw CommandFailure(.failed, error.message)
         }
     }
+
+    /// The configuration file that counts; `nil` without one.
+    func file(in environment: CommandEnvironment) -> String? {
+        if let named = config ?? environment.variables["HOLDFAST_CONFIG"], !named.isEmpty { return named }
+        return ConnectionSettings.usualFile(in: environment).flatMap { TextFile.exists($0) ? $0 : nil }
+    }
+
+    /// Those of a command line that names at most a file.
+    static func only(config: String?) throws(CommandFailure) -> ConnectionOptions {
+        do { return try parse(config.map { ["--config=\($0)"] } ?? []) } catch {
+            throw CommandFailure(.usage, message(for: error))
+        }
+    }
 }
 
 /// Everything needed to reach the controllers, complete and checked as far as that goes without them.
@@ -100,12 +113,8 @@ package struct ConnectionSettings: Hashable, Sendable {
         _ options: ConnectionOptions,
         in environment: CommandEnvironment
     ) throws(CommandFailure) -> ConnectionFile {
-        let home = environment.variables["HOME"]
-        if let named = options.config ?? environment.variables["HOLDFAST_CONFIG"], !named.isEmpty {
-            return try ConnectionFile(path: named, home: home)
-        }
-        guard let usual = usualFile(in: environment), TextFile.exists(usual) else { return ConnectionFile() }
-        return try ConnectionFile(path: usual, home: home)
+        guard let path = options.file(in: environment) else { return ConnectionFile() }
+        return try ConnectionFile(path: path, home: environment.variables["HOME"])
     }
 
     /// The file of the person who runs the command, whether it is there or not; `nil` without a home.

@@ -4,24 +4,35 @@ import Foundation
 
 /// The directory that `holdfast init` makes of a cluster, for the machine of the person who sets it up:
 ///
-/// - `pki`, the authority
+/// - `pki`, the authority; `pki/etcd`, one for etcd alone, which admits every certificate of its authority
 /// - `hosts/HOST`, a ``HostBundle`` for each host
-/// - `agents/REGION.yaml`, the agent.yaml of the region's hosts, for those that are added later
+/// - `agents/REGION.yaml`, the agent.yaml of the region's hosts, for those that are added later; `REGION.dsn` is their login
 /// - `operator`, the files of ~/.config/holdfast
 /// - `APPLICATION.yaml`, the first plan
+/// - `set-up.json`, a ``SetUp``
 struct ClusterDirectory: Hashable, Sendable {
     let path: String
 
     var pki: PKIDirectory { PKIDirectory(path: "\(path)/pki") }
 
-    func bundleFile(_ host: HostAddress) -> String { "\(path)/hosts/\(host)" }
+    var etcdAuthority: PKIDirectory { PKIDirectory(path: "\(pki.path)/etcd") }
 
-    private func agentFile(_ region: RegionID) -> String { "\(path)/agents/\(region).yaml" }
+    var operatorFolder: String { "\(path)/operator" }
+    var operatorFile: String { "\(operatorFolder)/config.yaml" }
+
+    func bundleFile(_ host: some CustomStringConvertible) -> String { "\(path)/hosts/\(host)" }
+
+    func agentFile(_ region: RegionID) -> String { "\(path)/agents/\(region).yaml" }
+    func loginFile(_ region: RegionID) -> String { "\(path)/agents/\(region).dsn" }
+
+    /// Whether these are the settings of an operator of this cluster.
+    func isTrusted(by settings: ConnectionSettings) -> Bool {
+        guard let authority = try? read(pki.certificateFile) else { return false }
+        return (try? read(settings.trustFile))?.contains(authority) == true
+    }
 
     /// Makes everything, or nothing.
-    ///
-    /// - Returns: the hosts, in the order in which to set them up: those that serve customers last.
-    func create(_ outline: ClusterOutline, _ plan: FirstPlan, now: Timestamp) throws(CommandFailure) -> [HostAddress] {
+    func create(_ outline: ClusterOutline, _ plan: FirstPlan, now: Timestamp) throws(CommandFailure) -> SetUp {
         let contents = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         guard contents.isEmpty else {
             let advice = "add a host with holdfast add-host, or name another directory with --dir"
@@ -32,7 +43,15 @@ struct ClusterDirectory: Hashable, Sendable {
             for folder in ["hosts", "agents", "operator"] { try makeFolder(folder) }
             try write(plan.text, to: "\(path)/\(plan.fileName)", .everyone)
             try makeOperator(outline, now)
-            return try makeHosts(outline, now)
+            let setUp = SetUp(
+                application: outline.application,
+                writePorts: outline.writePorts,
+                hosts: try makeHosts(outline, now),
+                primary: outline.postgres.map { _ in outline.active.first.description },
+                hasDNS: outline.dns != nil
+            )
+            try save(setUp)
+            return setUp
         } catch {
             try? FileManager.default.removeItem(atPath: path)
             throw error
@@ -41,74 +60,12 @@ struct ClusterDirectory: Hashable, Sendable {
 
     private func makeOperator(_ outline: ClusterOutline, _ now: Timestamp) throws(CommandFailure) {
         let issued = try issue(.operator(outline.operatorName), now)
-        try write(try Self.controllers(outline), to: "\(path)/operator/config.yaml", .everyone)
+        try write(outline.controllers.line + "\n", to: operatorFile, .everyone)
         try write(issued.certificate, to: "\(path)/operator/operator.crt", .everyone)
         try write(issued.key, to: "\(path)/operator/operator.key", .ownerOnly)
         try write(try read(pki.certificateFile), to: "\(path)/operator/ca.crt", .everyone)
     }
 
-    private func makeHosts(_ outline: ClusterOutline, _ now: Timestamp) throws(CommandFailure) -> [HostAddress] {
-        var bundles = [try controllerBundle(outline, now)]
-        for region in outline.regions.reversed() {
-            let isServing = region != outline.witness
-            let configuration = try Self.agentConfiguration(outline, isServing: isServing)
-            try write(configuration, to: agentFile(region.region), .everyone)
-            for host in region.hosts {
-                let isFirst = isServing && host == region.first
-                let hooks = try isFirst ? Self.hooks(outline) : ""
-                let place = bundles.firstIndex { $0.host == host } ?? bundles.count
-                if place == bundles.count { bundles.append(try bundle(for: host)) }
-                try add(configuration + hooks, of: region.region, to: &bundles[place], now)
-            }
-        }
-        for bundle in bundles { try write(bundle.text, to: bundleFile(bundle.host), .ownerOnly) }
-        return bundles.map(\.host)
-    }
-
-    private func controllerBundle(_ outline: ClusterOutline, _ now: Timestamp) throws(CommandFailure) -> HostBundle {
-        let host = outline.controller.first
-        let isNumeric = host.address != nil
-        let issued = try issue(
-            .controller("c1"),
-            dnsNames: isNumeric ? [] : [host.description],
-            addresses: isNumeric ? [host.description] : [],
-            now
-        )
-        var bundle = try bundle(for: host)
-        bundle.files += [
-            HostBundle.File(name: "controller.yaml", text: "region: \(outline.controller.region)\n"),
-            HostBundle.File(name: "controller.crt", text: issued.certificate),
-            HostBundle.File(name: "controller.key", text: issued.key, owner: "holdfast"),
-        ]
-        if let dns = outline.dns {
-            bundle.files.append(HostBundle.File(name: "dns.key", text: dns.key, owner: "holdfast"))
-        }
-        bundle.programs.append(.controller)
-        return bundle
-    }
-
-    private func bundle(for host: HostAddress) throws(CommandFailure) -> HostBundle {
-        let files = [
-            HostBundle.File(name: "ca.crt", text: try read(pki.certificateFile)),
-            HostBundle.File(name: "ca.crl", text: try read(pki.listFile)),
-        ]
-        return HostBundle(host: host, cluster: try pki.index().cluster, files: files)
-    }
-
-    private func add(
-        _ configuration: String,
-        of region: RegionID,
-        to bundle: inout HostBundle,
-        _ now: Timestamp
-    ) throws(CommandFailure) {
-        let issued = try issue(.agent(region: region, id: bundle.host.agent), now)
-        bundle.files += [
-            HostBundle.File(name: "agent.yaml", text: configuration),
-            HostBundle.File(name: "agent.crt", text: issued.certificate),
-            HostBundle.File(name: "agent.key", text: issued.key),
-        ]
-        bundle.programs.append(.agent)
-    }
 }
 
 extension ClusterDirectory {
@@ -122,16 +79,52 @@ extension ClusterDirectory {
             }
             let others = (try? FileManager.default.contentsOfDirectory(atPath: "\(path)/agents")) ?? []
             let advice =
-                region.rawValue.suggestion(among: others.map { $0.replacing(".yaml", with: "") })
+                region.rawValue.suggestion(
+                    among: others.filter { $0.hasSuffix(".yaml") }.map { $0.replacing(".yaml", with: "") }
+                )
                 ?? "write it like those beside it, and add the region to your plans"
             throw CommandFailure(.failed, "there is no \(file), which the hosts of a region have in common: \(advice)")
         }
         for host in hosts.hosts { try requireNew(host) }
         for host in hosts.hosts {
-            var bundle = try bundle(for: host)
-            try add(try TextFile.read(file), of: region, to: &bundle, now)
+            var bundle = try bundle(for: host, now)
+            bundle.parts = [try agent(on: host, of: region, now)]
             try write(bundle.text, to: bundleFile(host), .ownerOnly)
         }
+    }
+
+    /// The host of the PostgreSQL server that the agents of a region log in to.
+    func server(of region: RegionID) throws(CommandFailure) -> String? {
+        guard TextFile.exists(loginFile(region)) else { return nil }
+        return try TextFile.read(loginFile(region)).firstMatch(of: /host=(\S+)/).map { String($0.1) }
+    }
+
+    /// Puts new certificates and the present revocation list into the bundle of a host.
+    func renew(_ host: HostAddress, now: Timestamp) throws(CommandFailure) {
+        let file = bundleFile(host)
+        guard TextFile.exists(file) else {
+            throw CommandFailure(.failed, "there is no \(file) to renew: leave out --renew, or correct --dir")
+        }
+        var bundle = try StoredBundle(file)
+        for program in ["agent", "controller"] {
+            guard let old = bundle.file("\(program).crt") else { continue }
+            let issued = try issue(try holder(of: old, in: file), now)
+            bundle.replace("\(program).crt", with: issued.certificate)
+            bundle.replace("\(program).key", with: issued.key)
+        }
+        bundle.replace("ca.crl", with: try read(pki.listFile))
+        if bundle.file("etcd-ca.crl") != nil { bundle.replace("etcd-ca.crl", with: try read(etcdAuthority.listFile)) }
+        bundle.expire(at: Self.end(now))
+        try bundle.save()
+    }
+
+    private func holder(of certificate: String, in file: String) throws(CommandFailure) -> PeerIdentity {
+        let serial = try PKIDirectory.naming { () throws(CryptographyError) in try Certificate(pem: certificate).serial
+        }
+        guard let entry = try pki.index().certificates.first(where: { $0.serial == serial.hex }) else {
+            throw CommandFailure(.failed, "\(file) has a certificate that \(pki.path) has not issued")
+        }
+        return entry.region.map { .agent(region: $0, id: AgentID(entry.name)) } ?? .controller(ControllerID(entry.name))
     }
 
     private func requireNew(_ host: HostAddress) throws(CommandFailure) {
@@ -146,43 +139,27 @@ extension ClusterDirectory {
     }
 }
 
-// What the files say: only what no program knows by itself.
 extension ClusterDirectory {
-    private static func agentConfiguration(
-        _ outline: ClusterOutline,
-        isServing: Bool
-    ) throws(CommandFailure) -> String {
-        let ports = try JSONText.line(of: outline.writePorts)
-        let fences = "fences:\n  \(outline.application): {ports: \(ports)}\n"
-        return try controllers(outline) + (isServing ? fences : "")
-    }
-
-    private static func controllers(_ outline: ClusterOutline) throws(CommandFailure) -> String {
-        "controllers: " + (try JSONText.line(of: [outline.controller.first.description])) + "\n"
-    }
-
-    private static func hooks(_ outline: ClusterOutline) throws(CommandFailure) -> String {
-        guard !outline.takeOver.isEmpty else { return "" }
-        let command = try JSONText.line(of: outline.takeOver)
-        return "hooks:\n  take-over: {command: \(command), timeout: 5m}\n"
-    }
-}
-
-extension ClusterDirectory {
-    private func issue(
+    func issue(
         _ identity: PeerIdentity,
-        dnsNames: [String] = [],
-        addresses: [String] = [],
+        names: AlternativeNames = AlternativeNames(),
+        by authority: PKIDirectory? = nil,
+        days: Int? = nil,
         _ now: Timestamp
     ) throws(CommandFailure) -> (certificate: String, key: String) {
-        let holder = CertificateHolder(identity: identity)
-        let order = CertificateOrder(holder: holder, dnsNames: dnsNames, addresses: addresses, isRenewal: false)
-        let entry = try pki.issue(order, now: now)
-        let file = "\(pki.path)/\(entry.file)"
+        let (pki, holder) = (authority ?? pki, CertificateHolder(identity: identity))
+        let order = CertificateOrder(
+            holder: holder,
+            dnsNames: names.dnsNames,
+            addresses: names.addresses,
+            days: days,
+            isRenewal: true
+        )
+        let file = "\(pki.path)/\(try pki.issue(order, now: now).file)"
         return (try read("\(file).crt"), try read("\(file).key"))
     }
 
-    private func makeFolder(_ name: String) throws(CommandFailure) {
+    func makeFolder(_ name: String) throws(CommandFailure) {
         do {
             try FileManager.default.createDirectory(
                 atPath: "\(path)/\(name)",
@@ -194,11 +171,11 @@ extension ClusterDirectory {
         }
     }
 
-    private func read(_ file: String) throws(CommandFailure) -> String {
+    func read(_ file: String) throws(CommandFailure) -> String {
         try PKIDirectory.naming { () throws(CryptographyError) in try TextFile.readPEM(file) }
     }
 
-    private func write(_ text: String, to file: String, _ access: PEMFile.Access) throws(CommandFailure) {
+    func write(_ text: String, to file: String, _ access: PEMFile.Access) throws(CommandFailure) {
         try PKIDirectory.naming { () throws(CryptographyError) in try PEMFile.create(file, text, access: access) }
     }
 }

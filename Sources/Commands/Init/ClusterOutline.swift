@@ -7,10 +7,10 @@ struct ClusterOutline: Hashable, Sendable {
     let active: RegionHosts
     let standby: RegionHosts
     let witness: RegionHosts?
-    /// Its region, and the one host in it.
-    let controller: RegionHosts
+    let controllers: ControllerSeats
     /// The ports through which writes come. Fences close them.
     let writePorts: [UInt16]
+    let postgres: PostgresSetUp?
     let page: WebPage
     /// The command that makes a region ready, with its arguments; may be empty.
     let takeOver: [String]

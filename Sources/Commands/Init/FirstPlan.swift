@@ -22,7 +22,9 @@ struct FirstPlan {
         if let error = findings.first(where: { $0.severity == .error }) {
             throw CommandFailure(.usage, "no valid plan follows from these answers: \(error.path): \(error.message)")
         }
-        warnings = findings.filter { $0.severity == .warning }
+        // Both runbooks may lack the same.
+        var said: Set<String> = []
+        warnings = findings.filter { $0.severity == .warning && said.insert($0.message).inserted }
     }
 
     var fileName: String { Self.fileName(outline) }
@@ -30,18 +32,19 @@ struct FirstPlan {
     private static func fileName(_ outline: ClusterOutline) -> String { "\(outline.application).yaml" }
 
     private static func opening(_ outline: ClusterOutline) -> String {
-        """
-        # What Holdfast does when a region of \(outline.application) fails.
-        # After a change: holdfast plan apply \(fileName(outline)) --reason "..."
-        version: 1
-        application: \(outline.application)
+        // Room for the timeouts of all steps.
+        let rto = outline.postgres != nil && !outline.takeOver.isEmpty ? "1h" : "30m"
+        let lease =
+            "detection:\n  lease: {ttl: 15s}                      # for a single controller; with three leave it out\n"
+        return """
+            # What Holdfast does when a region of \(outline.application) fails.
+            # After a change: holdfast plan apply \(fileName(outline)) --reason "..."
+            version: 1
+            application: \(outline.application)
 
-        objectives: {rto: 30m}
+            objectives: {rto: \(rto)\(outline.postgres == nil ? "" : ", rpo: 1m")}
 
-        detection:
-          lease: {ttl: 15s}                      # for a single controller; with three leave it out
-
-        """
+            """ + (outline.controllers.isSingle ? "\n" + lease : "")
     }
 
     private static func regions(_ outline: ClusterOutline) throws(CommandFailure) -> String {
@@ -55,15 +58,22 @@ struct FirstPlan {
 
     private static func checks(_ outline: ClusterOutline) throws(CommandFailure) -> String {
         let url = try JSONText.line(of: "{{region.endpoints.web}}\(outline.page.path)")
+        let database = outline.postgres.map {
+            """
+              db: {uses: postgres, with: {database: "\($0.name)"}, critical: true}
+              replica-lag: {uses: postgres.replication, with: {database: "\($0.name)", warn_above: 1m}}
+
+            """
+        }
         return """
             checks:
-              web:
+              web:                                   # a page that needs no database: the standby's is fenced
                 uses: http
                 with: {url: \(url)}
                 critical: true
                 from: [local, vantage]               # from inside the region and from the others
 
-            """
+            """ + (database ?? "")
     }
 
     private static func dns(_ outline: ClusterOutline) throws(CommandFailure) -> String {
@@ -74,10 +84,11 @@ struct FirstPlan {
                 zone: "example.com",
                 key: ""
             )
-            let needs = outline.takeOver.isEmpty ? "" : "needs: take-over, "
+            let needs =
+                !outline.takeOver.isEmpty ? "needs: take-over, " : outline.postgres == nil ? "" : "needs: promote, "
             let section = try records(of: example, outline).split(separator: "\n").map { "# \($0)\n" }.joined()
             return """
-                # To change DNS when the application moves, fill this in, add this step, and give `verify` the line `needs: dns`:
+                # To change DNS when the application moves, fill this in, add this step to each runbook, and give `verify` the line `needs: dns`:
                 #   - {id: dns, uses: dns.failover, with: {record: public, to: "{{target}}"}, \(needs)retry: {attempts: 7, backoff: 2s}}
                 \(section)
                 """
@@ -116,18 +127,26 @@ struct FirstPlan {
             outline.isAutomatic
             ? "automatic                      # `approval` asks a person first"
             : "approval                       # automatic needs a witness, and two agents in every region"
-        let steps = try steps(outline)
-        return """
+        let failure = """
             scenarios:
               region-failure:
                 when: {region: active, verdict: [failed, unreachable]}
                 mode: \(mode)
                 runbook:
-            \(steps)
+            \(try steps(outline, isPlanned: false))
+            """
+        guard outline.postgres != nil else { return failure }
+        return """
+            \(failure)
+              # What `holdfast switchover` and `holdfast failback` run: nothing is lost, and the old server follows the new one.
+              switchover:
+                failover: true
+                runbook:
+            \(try steps(outline, isPlanned: true))
             """
     }
 
-    private static func steps(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+    private static func steps(_ outline: ClusterOutline, isPlanned: Bool) throws(CommandFailure) -> String {
         var text = ""
         var last: String?
         func add(_ id: String, _ kind: String, with: String, _ more: String...) {
@@ -135,14 +154,26 @@ struct FirstPlan {
             text += "      - id: \(id)\n" + lines.map { "        \($0)\n" }.joined()
             last = id
         }
-        if outline.takeOver.isEmpty {
+        func database(in region: String) -> String? {
+            outline.postgres.map { #"region: "{{\#(region)}}", database: "\#($0.name)""# }
+        }
+        if isPlanned, let source = database(in: "source") {
+            add("fence", "postgres.fence", with: source, "outputs: [lsn]")
+        }
+        if let target = database(in: "target") {
+            add(
+                "promote",
+                "postgres.promote",
+                with: target + (isPlanned ? #", at_least: "{{steps.fence.outputs.lsn}}""# : "")
+            )
+        } else if outline.takeOver.isEmpty {
             text += """
                       # Steps run at the same time unless one `needs` another. What makes the target ready comes first.
-                      # Nothing here promotes a database: for PostgreSQL take the runbooks of
-                      # /usr/share/doc/holdfast/examples/shop.yaml.
+                      # Nothing here promotes a database: holdfast init --postgres writes the steps for PostgreSQL.
 
                 """
-        } else {
+        }
+        if !outline.takeOver.isEmpty {
             let parameters = #"region: "{{target}}", hook: take-over"#
             add("take-over", "hook", with: parameters, "timeout: 5m", "retry: {attempts: 2, backoff: 5s}")
         }
@@ -152,6 +183,9 @@ struct FirstPlan {
         }
         let page = try JSONText.line(of: "{{target.endpoints.web}}\(outline.page.path)")
         add("verify", "http.verify", with: "url: \(page)", "timeout: 10s", "retry: {attempts: 5, backoff: 2s}")
+        if isPlanned, let source = database(in: "source") {
+            add("rejoin", "postgres.rejoin", with: source, "on_failure: continue")
+        }
         return text
     }
 

@@ -13,7 +13,7 @@ struct InitCommand: RunnableCommand {
             eu-west-1=10.3.0.5,10.3.0.6
 
             It writes a new directory, changes nothing else, and prints the commands that bring the bundles to the hosts. \
-            More hosts: holdfast add-host.
+            holdfast check says at any time which of them comes next. More hosts: holdfast add-host.
             """
     )
 
@@ -26,15 +26,18 @@ struct InitCommand: RunnableCommand {
         let outline = try await answers.outline(in: environment)
         let plan = try FirstPlan(outline)
         let directory = ClusterDirectory(path: dir ?? outline.cluster)
-        let hosts = try directory.create(outline, plan, now: environment.now)
+        let setUp = try directory.create(outline, plan, now: environment.now)
         let report = InitReport(
             directory: directory.path,
             plan: "\(directory.path)/\(plan.fileName)",
-            operator: "\(directory.path)/operator",
-            hosts: hosts.map { HostView($0, in: directory) }
+            operator: directory.operatorFolder,
+            hosts: setUp.hosts.map { HostView($0.address, in: directory) },
+            steps: setUp.steps(in: directory, SetUpProgress(isPlanValid: outline.postgres != nil), environment)
         )
-        try output.show(report, in: environment, as: report.lines(outline, in: environment))
-        if output.output == .text { plan.warnings.forEach { environment.warn("\(report.plan): \($0.message)") } }
+        try output.show(report, in: environment, as: report.lines(outline))
+        guard output.output == .text else { return }
+        for warning in plan.warnings { environment.warn("\(report.plan): \(warning.message)") }
+        if outline.controllers.isSingle { environment.warn(SetUp.singleController) }
     }
 }
 
@@ -46,71 +49,20 @@ private struct InitReport: Encodable {
     var `operator`: String
     /// In the order in which to set them up.
     var hosts: [HostView]
+    var steps: [SetUpStep]
 
-    /// The way to a guarded application, each step ready to be copied.
-    func lines(_ outline: ClusterOutline, in environment: CommandEnvironment) -> [StyledText] {
-        let names = hosts.map(\.host).joined(separator: " ")
-        let agents = Set(outline.regions.flatMap(\.hosts).map(\.description))
-        let guarded = hosts.map(\.host).filter(agents.contains).joined(separator: " ")
-        let bundles = "\(ShellText.word(directory))/hosts/$host"
-        let fenced = (outline.active.hosts + outline.standby.hosts).map(\.description).joined(separator: ", ")
-        let ports = outline.writePorts.map(String.init).joined(separator: " and ")
-        let (controller, reason) = (outline.controller.first, #"--reason "first plan""#)
-        let steps = [
-            (
-                "install the agent on the hosts, with its package in this directory",
-                "for host in \(guarded); do \(Self.installing("holdfast-agent", on: "$host", isIPv6: guarded.contains(":"))); done"
-            ),
-            (
-                "install the controller on \(controller)",
-                Self.installing(
-                    "holdfast-controller",
-                    on: "\(controller)",
-                    isIPv6: controller.description.contains(":")
-                )
-            ),
-            ("let this machine reach the cluster", operatorCommand(in: environment)),
-            (
-                "read and complete the plan, until this finds no error",
-                "holdfast plan lint \(ShellText.word(plan))"
-            ),
-            ("set up the hosts", "for host in \(names); do ssh root@$host sh < \(bundles); done"),
-            (
-                "apply the plan at once: until then port \(ports) is closed on \(fenced)",
-                "holdfast plan apply \(ShellText.word(plan)) \(reason)"
-            ),
-        ]
-        let database =
-            outline.writePorts.contains(5432)
-            ? [
-                StyledText(
-                    "With PostgreSQL, first read postgresql.md in the guide: the servers and agent.yaml need a few more settings."
-                )
-            ]
-            : []
-        let dns = [("let Holdfast change the DNS record", "holdfast dns adopt \(outline.application) public \(reason)")]
-        let all = steps + (outline.dns == nil ? [] : dns)
+    func lines(_ outline: ClusterOutline) -> [StyledText] {
+        let isForgotten = outline.postgres == nil && outline.takeOver.isEmpty && outline.writePorts.contains(5432)
+        let database = "This plan promotes no database. For PostgreSQL, remove \(directory) and add --postgres 15/main."
         return [StyledText("\(directory) has the cluster \(outline.cluster). Next:", .good)]
-            + all.enumerated().flatMap { index, step in
-                [StyledText("\(index + 1). \(step.0)"), StyledText("   \(step.1)", .strong)]
+            + steps.enumerated().flatMap { index, step in
+                [StyledText("\(index + 1). \(step.title)"), StyledText("   \(step.command)", .strong)]
             }
-            + database
-            + [StyledText("Keep \(directory)/pki safe and off the hosts: it can issue a certificate for anybody.")]
-    }
-
-    /// The command for Debian. `scp` takes any host in brackets, and needs them around an address of IPv6.
-    private static func installing(_ package: String, on host: String, isIPv6: Bool) -> String {
-        let place = isIPv6 ? "\"root@[\(host)]:\"" : "root@\(host):"
-        return "scp \(package)_*.deb \(place) && ssh root@\(host) apt-get install -y ./\(package)_*.deb"
-    }
-
-    /// Never in the place of another cluster's files.
-    private func operatorCommand(in environment: CommandEnvironment) -> String {
-        let files = ShellText.word(self.operator)
-        guard ConnectionSettings.usualFile(in: environment).map(TextFile.exists) ?? false else {
-            return "install -D -m 600 -t ~/.config/holdfast \(files)/*"
-        }
-        return "export HOLDFAST_CONFIG=$(realpath \(files)/config.yaml)"
+            + (isForgotten ? [StyledText(database, .warning)] : [])
+            + [
+                StyledText("At any time, holdfast check says what is done and what comes next."),
+                StyledText("Keep \(directory) safe and off the hosts: it has their keys, and can issue certificates."),
+            ]
     }
 }
 
@@ -119,8 +71,8 @@ struct HostView: Encodable {
     let host: String
     let bundle: String
 
-    init(_ host: HostAddress, in directory: ClusterDirectory) {
-        self.host = host.description
+    init(_ host: String, in directory: ClusterDirectory) {
+        self.host = host
         bundle = directory.bundleFile(host)
     }
 }
@@ -154,21 +106,42 @@ struct InitOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Where the controller runs, and how all others reach it; by default the witness's first host.",
+            "Where the controller outside the regions that serve runs; by default on the witness's first host.",
             valueName: "region=host"
         )
     )
     var controller: String?
 
-    @Option(help: ArgumentHelp("The ports through which writes come; by default 5432.", valueName: "port,port"))
+    @Option(
+        help: ArgumentHelp(
+            "3, one in each region, or 1, whose loss keeps customers from writing. By default 3, but 1 if --controller is given.",
+            valueName: "number"
+        )
+    )
+    var controllers: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "The ports through which writes come, that of PostgreSQL first; by default 5432.",
+            valueName: "port,port"
+        )
+    )
     var writes: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "PostgreSQL on the first host of both regions that serve, such as 15/main. The bundles set up its standby too.",
+            valueName: "version/cluster"
+        )
+    )
+    var postgres: String?
 
     @Option(help: ArgumentHelp("The page that shows that a region is well; by default 80/.", valueName: "port/path"))
     var web: String?
 
     @Option(
         help: ArgumentHelp(
-            "What a region's first host runs to take over, such as a script that promotes its database.",
+            "What a region's first host runs to take over, such as a script that deploys the application.",
             valueName: "command"
         )
     )

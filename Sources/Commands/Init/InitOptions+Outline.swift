@@ -23,12 +23,20 @@ extension InitOptions {
         let witness = try await interview.answer(Questions.witness, given: witness) { text throws(CommandFailure) in
             try text.isEmpty ? nil : RegionHosts(text, besides: [active, standby])
         }
+        let count = try await interview.answer(
+            Questions.controllers(usual: self.controller == nil ? "3" : "1"),
+            given: controllers,
+            as: Self.count
+        )
         let usualPlace = witness.map { "\($0.region)=\($0.first)" } ?? ""
         let controller = try await interview.answer(Questions.controller(usual: usualPlace), given: controller) {
             text throws(CommandFailure) in
             try Self.controller(text, outside: [active, standby])
         }
         let writes = try await interview.answer(Questions.writes, given: writes, as: Self.ports)
+        let postgres = try await interview.answer(Questions.postgres, given: postgres) { text throws(CommandFailure) in
+            try text.isEmpty ? nil : PostgresSetUp(text, port: writes[0])
+        }
         let page = try await interview.answer(Questions.web, given: web) { text throws(CommandFailure) in
             try WebPage(text, closed: writes)
         }
@@ -41,8 +49,9 @@ extension InitOptions {
             active: active,
             standby: standby,
             witness: witness,
-            controller: controller,
+            controllers: Self.seats([controller] + (count == 1 ? [] : [active, standby])),
             writePorts: writes,
+            postgres: postgres,
             page: page,
             takeOver: takeOver,
             dns: try await dnsOutline(interview),
@@ -93,6 +102,9 @@ extension InitOptions {
 // What people write, as values.
 extension InitOptions {
     private static func name(_ text: String) throws(CommandFailure) -> String {
+        guard !text.isEmpty else {
+            throw CommandFailure(.usage, "write a name, as in holdfast init acme --application shop")
+        }
         guard ApplicationID(text).isWellFormed else {
             throw CommandFailure(.usage, "\"\(text)\" is not valid: \(RegionHosts.rule)")
         }
@@ -106,6 +118,26 @@ extension InitOptions {
         return HostName.canonical(text)
     }
 
+    private static func count(_ text: String) throws(CommandFailure) -> Int {
+        guard let count = Int(text), [1, 3].contains(count) else {
+            throw CommandFailure(.usage, "write 3, or 1; two more can be added later")
+        }
+        return count
+    }
+
+    /// Each on the last host of its region: etcd is not to wait for the disk of a database.
+    private static func seats(_ places: [RegionHosts]) -> ControllerSeats {
+        ControllerSeats(
+            all: places.enumerated().map { index, place in
+                ControllerSeat(
+                    id: ControllerID("c\(index + 1)"),
+                    region: place.region,
+                    host: place.hosts.last ?? place.first
+                )
+            }
+        )
+    }
+
     private static func controller(
         _ text: String,
         outside serving: [RegionHosts]
@@ -117,10 +149,16 @@ extension InitOptions {
         }
         let controller = try RegionHosts(text)
         guard controller.hosts.count == 1 else {
-            throw CommandFailure(.usage, "name one host: three controllers need etcd and can come later")
+            throw CommandFailure(.usage, "name one host: the other controllers run in the regions that serve")
         }
         guard !regions.contains(controller.region) else {
             throw CommandFailure(.usage, "it would fail with \(controller.region): name a host in another region")
+        }
+        guard !serving.flatMap(\.hosts).contains(controller.first) else {
+            throw CommandFailure(
+                .usage,
+                "\(controller.first) is in a region that serves: name a host in \(controller.region)"
+            )
         }
         return controller
     }
@@ -158,10 +196,17 @@ private enum Questions {
         option: "--witness",
         text: "Region that only watches, likewise (none: a person approves each failover)"
     )
+    static func controllers(usual: String) -> Question {
+        Question(
+            option: "--controllers",
+            text: "Number of controllers (with 1, the loss of its host keeps customers from writing)",
+            usual: usual
+        )
+    }
     static func controller(usual: String) -> Question {
         Question(
             option: "--controller",
-            text: "Region and host of the controller, such as eu-west-1=10.3.0.5, outside the regions that serve",
+            text: "Region and host of the controller outside the regions that serve, such as eu-west-1=10.3.0.5",
             usual: usual
         )
     }
@@ -169,6 +214,10 @@ private enum Questions {
         option: "--writes",
         text: "Port through which writes come, which is closed in the standby",
         usual: "5432"
+    )
+    static let postgres = Question(
+        option: "--postgres",
+        text: "PostgreSQL on the first host of both regions, such as 15/main (none: another database, or none)"
     )
     static let web = Question(
         option: "--web",

@@ -12,6 +12,10 @@ package struct CommandEnvironment: Sendable {
     /// Opens the journal in the data directory of a controller that does not run.
     package var openJournal: @Sendable (_ dataDirectory: String) throws(PortError) -> any StoppedJournal
     package var backups: any Backups
+    package var onHost: OnHost
+
+    /// Runs a shell script as root on a host.
+    package typealias OnHost = @Sendable (_ host: String, _ script: String) async -> HostAnswer
 
     package init(
         variables: [String: String],
@@ -19,7 +23,8 @@ package struct CommandEnvironment: Sendable {
         terminal: any CommandTerminal,
         connect: @escaping @Sendable (ConnectionSettings) throws(PortError) -> [any OperatorLink],
         openJournal: @escaping @Sendable (_ dataDirectory: String) throws(PortError) -> any StoppedJournal,
-        backups: any Backups
+        backups: any Backups,
+        onHost: @escaping OnHost
     ) {
         self.variables = variables
         self.time = time
@@ -27,6 +32,7 @@ package struct CommandEnvironment: Sendable {
         self.connect = connect
         self.openJournal = openJournal
         self.backups = backups
+        self.onHost = onHost
     }
 
     /// https://no-color.org: any value but the empty one.
@@ -63,6 +69,24 @@ package struct CommandEnvironment: Sendable {
             throw CommandFailure.interrupted
         }
     }
+}
+
+/// What came of a script on another host.
+package struct HostAnswer: Sendable {
+    /// Whether the host was reached, and the script has succeeded.
+    let hasSucceeded: Bool
+    /// Its output and its errors.
+    let lines: [String]
+
+    package init(hasSucceeded: Bool, lines: [String]) {
+        self.hasSucceeded = hasSucceeded
+        self.lines = lines
+    }
+
+    var lastLine: String { lines.last ?? "" }
+
+    /// In bytes: what a pipe holds.
+    package static let longestScript = 65_536
 }
 
 /// Says now and then how far a long command is, to a person at a terminal.

@@ -139,7 +139,8 @@ struct HoldfastCommand: ParsableCommand {
             CommandGroup(
                 name: "Set up",
                 subcommands: [
-                    InitCommand.self, AddHostCommand.self, PKICommand.self, BackupCommand.self, RestoreCommand.self,
+                    InitCommand.self, CheckCommand.self, AddHostCommand.self, AddControllersCommand.self,
+                    PKICommand.self, BackupCommand.self, RestoreCommand.self,
                     BreakGlassCommand.self,
                 ]
             ),

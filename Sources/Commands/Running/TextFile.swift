@@ -17,6 +17,11 @@ enum TextFile {
         }
     }
 
+    /// Writes a whole file, in place of one that is there.
+    static func replace(_ path: String, with text: String, _ access: PEMFile.Access) throws(CommandFailure) {
+        try PKIDirectory.naming { () throws(CryptographyError) in try PEMFile.replace(path, text, access: access) }
+    }
+
     static func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: path) }
 }
 

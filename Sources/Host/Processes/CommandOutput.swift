@@ -56,10 +56,10 @@ package final class OutputTail: Sendable {
     package var text: String { lines.joined(separator: " | ") }
 
     /// The last lines, as a terminal shows them.
-    package var lines: [String] {
-        let text = String(decoding: bytes.withLock { $0 }, as: UTF8.self)
-        return text.split(whereSeparator: \.isNewline).map { String($0).asShown.trimmed }
-    }
+    package var lines: [String] { written.split(whereSeparator: \.isNewline).map { String($0).asShown.trimmed } }
+
+    /// All of it, unchanged.
+    package var written: String { String(decoding: bytes.withLock { $0 }, as: UTF8.self) }
 }
 
 extension String {

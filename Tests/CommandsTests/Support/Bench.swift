@@ -18,6 +18,7 @@ final class Bench: Sendable {
     private let others: [FakeController]
     private let journal: any StoppedJournal
     private let backups: any Backups
+    private let hosts: CommandEnvironment.OnHost
     private let environment: [String: String]
     private let terminal: @Sendable () -> FakeTerminal
 
@@ -26,6 +27,9 @@ final class Bench: Sendable {
         others: [FakeController] = [],
         journal: any StoppedJournal = NoJournal(),
         backups: any Backups = NoBackups(),
+        hosts: @escaping CommandEnvironment.OnHost = { _, _ in
+            HostAnswer(hasSucceeded: false, lines: ["no route to host"])
+        },
         environment: [String: String] = [:],
         terminal: @escaping @Sendable () -> FakeTerminal = { FakeTerminal() }
     ) throws {
@@ -33,6 +37,7 @@ final class Bench: Sendable {
         self.others = others
         self.journal = journal
         self.backups = backups
+        self.hosts = hosts
         self.environment = environment
         self.terminal = terminal
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
@@ -65,7 +70,8 @@ final class Bench: Sendable {
                 return told.isEmpty ? links : told
             },
             openJournal: { _ in journal },
-            backups: backups
+            backups: backups,
+            onHost: hosts
         )
     }
 
