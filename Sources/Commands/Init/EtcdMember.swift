@@ -46,7 +46,7 @@ extension ControllerSeats {
         ETCD_ADVERTISE_CLIENT_URLS=\(clientURL(seat))
         ETCD_LISTEN_PEER_URLS=https://0.0.0.0:\(Self.ports.peer)
         ETCD_INITIAL_ADVERTISE_PEER_URLS=\(peerURL(seat))
-        # These two suit 80 ms between regions. Raise both for longer distances.
+        # These two suit round trips of up to 140 ms between regions. Raise both for longer ones.
         ETCD_HEARTBEAT_INTERVAL=100
         ETCD_ELECTION_TIMEOUT=1000
         ETCD_PRE_VOTE=true
