@@ -49,10 +49,10 @@ package struct AWSFailure: Error, Hashable, Sendable {
         self.init(code: error?["Code"] ?? "status \(status)", error?["Message"], status: status, needing: rights)
     }
 
-    /// Busy, or still at work on an earlier change.
+    /// Busy, still at work on an earlier change, or the request was damaged on its way.
     private static let passingRefusals = [
         "Throttling", "ThrottlingException", "TooManyUpdates", "TooManyInvalidationsInProgress",
-        "ResourceConflictException",
+        "ResourceConflictException", "RequestTimeout", "BadDigest",
     ]
 
     /// What services refuse with status 400 (Systems Manager API Reference, "Common Errors"; Amazon S3 API Reference, "Error responses").

@@ -26,6 +26,26 @@ extension AWSClient {
     }
 }
 
+/// Asks about work that takes AWS minutes. Throttling, a 503 or a lost connection last seconds, and the work goes on meanwhile: so this
+/// asks again until the step's time is over.
+///
+/// - Parameters:
+///   - print: is told of each failure that is waited out.
+///   - ask: a question that changes nothing.
+/// - Returns: its answer.
+/// - Throws: a failure that does not pass.
+package func outlasting<Answer>(
+    _ print: (String) -> Void,
+    _ ask: () async throws(AWSFailure) -> Answer
+) async throws(AWSFailure) -> Answer {
+    while true {
+        do throws(AWSFailure) { return try await ask() } catch {
+            guard error.isPassing, (try? await Task.sleep(for: .seconds(2))) != nil else { throw error }
+            print("asking again: \(error.message)")
+        }
+    }
+}
+
 extension PortError {
     /// Why a step on AWS has failed. It may have been carried out although the answer was lost.
     package init(_ failure: AWSFailure, about name: String) {

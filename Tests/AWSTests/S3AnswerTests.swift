@@ -11,11 +11,22 @@ struct S3AnswerTests {
         return S3Page(Array("\(head)\n\(list)".utf8))
     }
 
+    @Test func keysAreDecodedOnlyWhereTheStoreHasEncodedThem() {
+        let folder = "<CommonPrefixes><Prefix>03:00+01:00 at 5%/</Prefix></CommonPrefixes>"
+        #expect(read(folder)?.prefixes == ["03:00+01:00 at 5%/"])
+    }
+
+    @Test(arguments: [("Enabled", true), ("Suspended", false)])
+    func suspendedVersioningKeepsOnlyOldVersions(status: String, areNewOnesKept: Bool) {
+        let answer = Array("<VersioningConfiguration><Status>\(status)</Status></VersioningConfiguration>".utf8)
+        #expect(S3VersionPage.areKept(answer) && S3VersionPage.areStillKept(answer) == areNewOnesKept)
+    }
+
     @Test func aListHasObjectsAndFolders() throws {
         let page = try #require(
             read(
                 """
-                <Name>b</Name><Prefix/><KeyCount>3</KeyCount><IsTruncated>true</IsTruncated>
+                <Name>b</Name><EncodingType>url</EncodingType><Prefix/><KeyCount>3</KeyCount><IsTruncated>true</IsTruncated>
                 <NextContinuationToken>1/a&amp;b==</NextContinuationToken>
                 <Contents><Key>main/a+b%2Bc%E1%88%B4</Key><LastModified>2026-12-17T19:11:15.250Z</LastModified>
                 <ETag>&quot;d4&quot;</ETag><Size>5000000000</Size></Contents>
@@ -36,7 +47,7 @@ struct S3AnswerTests {
     @Test(
         arguments: [
             "<Contents><Key>x</Key><Size>1</Size></Contents>", "<IsTruncated>true</IsTruncated>",
-            "<Contents><Key>x%</Key><LastModified>2026-12-17T19:11:15Z</LastModified><Size>1</Size></Contents>",
+            "<EncodingType>url</EncodingType><Contents><Key>x%</Key><LastModified>2026-12-17T19:11:15Z</LastModified><Size>1</Size></Contents>",
             "<CommonPrefixes/>", "<Contents>", "<",
         ]
     )

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// `postgres.promote` of a database on Amazon RDS.
-struct InstancePromotionTests {
+@Suite(.serialized) struct InstancePromotionTests {
     private static let aws = Result { try LocalAWS() }
 
     private let agent: AgentOnAWS
@@ -40,6 +40,23 @@ struct InstancePromotionTests {
             #"{"DBInstanceIdentifier": "\#(name)-replica"}"#
         )
         #expect(found.contains(#""BackupRetentionPeriod": 9"#) && found.contains(#""MultiAZ": true"#), "\(found)")
+    }
+
+    /// For more requests than a single question tries.
+    @Test func aPromotionOutlastsThrottling() throws {
+        try agent.aws.disturb("busy", 5)
+        let done = try agent.run(databases, ["database", "promote", "main"], step: "promote")
+        #expect(done.status == 0 && done.output.contains("asking again"), "\(done.output)")
+    }
+
+    @Test(arguments: [("storage-initialization", true), ("inaccessible-encryption-credentials-recoverable", false)])
+    func aPromotionEndsInStatesThatLastForHours(state: String, isPromoted: Bool) throws {
+        try agent.aws.put("\(name)-replica", into: state)
+        let done = try agent.run(databases, ["database", "promote", "main"], step: "promote")
+        #expect(
+            done.output.contains(isPromoted ? "takes writes" : "cannot be promoted: it is \(state)"),
+            "\(done.output)"
+        )
     }
 
     /// It may lack what another region has written since its own promotion.

@@ -68,6 +68,9 @@ struct ServiceCommandTests {
         #expect(last.status != 0 && last.output.contains("there is no version before 1"), "\(last.output)")
         let chosen = try agent.run(services, rollback, step: "choose", ["HOLDFAST_VERSION": "3"])
         #expect(chosen.output.contains("::output version=3\n"), "\(chosen.output)")
+        // Version 2 is known to be bad. So is version 1, which that step has left.
+        let none = try agent.run(services, rollback, step: "after-that")
+        #expect(none.status != 0 && none.output.contains("deleted or rolled back"), "\(none.output)")
     }
 
     /// Makes a distribution, and returns its id.

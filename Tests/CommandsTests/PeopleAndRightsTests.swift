@@ -21,6 +21,24 @@ struct PeopleAndRightsTests {
         try golden.check(run.output.replacing("\(PlanTests.examples)/", with: ""), against: "plan-iam.txt")
     }
 
+    @Test(arguments: [("cn-north-1", "aws-cn"), ("us-gov-west-1", "aws-us-gov"), ("eu-west-1", "aws")])
+    func rightsNameResourcesAsTheirPartitionDoes(region: String, partition: String) async throws {
+        let bench = try Bench()
+        let agent = try String(contentsOfFile: "\(PlanTests.examples)/print-on-demand/us-west-2.yaml", encoding: .utf8)
+        let own = agent.replacing(/us-(east-1|west-2)/, with: region).replacing(
+            "instance: printapp",
+            with: "instance: PrintApp"
+        )
+        try bench.write(
+            own.replacing("bucket: ", with: "manifest: safe/assets.manifest, bucket: ", maxReplacements: 1),
+            to: "agent.yaml"
+        )
+        let run = await bench.run(["plan", "iam", Self.plan, "--agent", bench.path("agent.yaml")])
+        let rights = try #require(run.output.split(separator: "agent.yaml needs").last, "\(run.error)")
+        #expect(Set(rights.matches(of: /arn:([a-z-]+):/).map(\.1)) == [Substring(partition)])
+        #expect(rights.contains(":db:printapp") && rights.contains(":::safe/assets.manifest"), "\(rights)")
+    }
+
     @Test(arguments: [
         ("services: [a]", "agent.yaml is no agent.yaml: holdfast-agent --check"),
         ("controllers: []\nservice: {api: {}}", #"agent.yaml:2: unknown key "service"; did you mean "services"?"#),

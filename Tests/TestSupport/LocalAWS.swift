@@ -123,9 +123,12 @@ package final class LocalAWS: Sendable {
     /// What another writer does just before the next change: `DELETE` or `CREATE` with record sets.
     package func race(_ action: String, _ sets: String...) throws { _ = try ask(["RACE", action] + sets) }
 
+    /// Has a database on RDS in `us-east-1` be in a state such as `storage-full`.
+    package func put(_ instance: String, into state: String) throws { try order("STATE", instance, "us-east-1", state) }
+
     /// Lets the next requests to Route 53 go wrong: by a refusal with that code, `lost` (the change is made, the answer lost), or
     /// `PENDING` (a change that is on its way). `SlowDown BUCKET` refuses changes of a bucket's objects, and
-    /// `InvalidObjectState BUCKET` parts of them.
+    /// `InvalidObjectState BUCKET` parts of them. `busy` throttles any request.
     package func disturb(_ fault: String, _ count: Int) throws { try order("FAULT", fault, "\(count)") }
 
     @discardableResult

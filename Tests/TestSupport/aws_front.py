@@ -1,4 +1,5 @@
 """What stands between tests and moto: AWS's refusals where moto agrees to everything, and faults on order."""
+import io
 import json
 import re
 import socket
@@ -53,6 +54,14 @@ class Front:
         # Those who give the orders of a test are not in it.
         if "Boto3" not in str(environment.get("HTTP_USER_AGENT")) and self.takes(f"region {self.region(environment)}"):
             return self.hang_up(environment, start)
+        if "Boto3" not in str(environment.get("HTTP_USER_AGENT")):
+            if self.takes("busy"):
+                return self.refuse("Throttling", start)
+            if self.begins_a_search(environment):
+                start("200 OK", [("Content-Type", "application/x-amz-json-1.1")])
+                return [b'{"Parameters": [], "NextToken": "0"}']
+        if "/change/" in path and self.takes("NoSuchChange"):
+            return self.refuse("NoSuchChange", start)
         if path.endswith("/associate-alias"):
             return self.associate(path.split("/")[3], str(environment["QUERY_STRING"]), start)
         if "/hostedzone" in path or "/change/" in path:
@@ -77,6 +86,15 @@ class Front:
             bucket, key = path.removeprefix("/origin/").split("/", 1)
             return aws_edge.read(bucket, key)
         return self.edge.answer(host, path)
+
+    @staticmethod
+    def begins_a_search(environment: Environment) -> bool:
+        """In an account with many parameters, the first page of a search is empty."""
+        if environment.get("HTTP_X_AMZ_TARGET") != "AmazonSSM.DescribeParameters":
+            return False
+        body = environment["wsgi.input"].read(int(environment["CONTENT_LENGTH"]))
+        environment["wsgi.input"] = io.BytesIO(body)
+        return "NextToken" not in json.loads(body)
 
     @staticmethod
     def region(environment: Environment) -> str:

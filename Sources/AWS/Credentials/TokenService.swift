@@ -78,7 +78,8 @@ struct TokenService: Hashable, Sendable {
         guard answer.status == 200 else {
             let error = XMLNode(answer.body)?.first("Error")
             let (status, words) = (answer.status ?? 0, error?["Message"].map { ": \($0.prefix(200))" } ?? "")
-            let isPassing = status >= 500 || status == 429 || error?["Code"] == "Throttling"
+            let isPassing =
+                status >= 500 || status == 429 || ["Throttling", "IDPCommunicationError"].contains(error?["Code"])
             throw failure(of: role, "\(error?["Code"] ?? "status \(status)")\(words)", isPassing: isPassing)
         }
         guard let lent = LentCredentials(xml: answer.body) else {

@@ -1,18 +1,26 @@
 /// A distribution of Amazon CloudFront (API Reference, 2020-05-31).
 package struct CloudFrontDistribution: Hashable, Sendable {
-    /// The region whose name is in signatures: one for all distributions.
-    package static let region = "us-east-1"
-
     package let id: String
+    /// The region whose name is in signatures: one for all distributions of a partition.
+    package let region: String
     private let origin: String
 
     /// - Parameters:
     ///   - id: such as `EDFDVBD6EXAMPLE`.
+    ///   - region: any of its partition, such as one in China.
     ///   - endpoint: another URL of the service; `nil` for AWS itself.
-    package init(_ id: String, endpoint: String? = nil) {
+    package init(_ id: String, near region: String, endpoint: String? = nil) {
+        let place = Self.places.first { region.hasPrefix($0.prefix) }
         self.id = id
-        origin = endpoint ?? "https://cloudfront.amazonaws.com"
+        self.region = place?.region ?? "us-east-1"
+        origin = endpoint ?? "https://\(place?.host ?? "cloudfront.amazonaws.com")"
     }
+
+    private static let places = [
+        (prefix: "cn-", region: "cn-northwest-1", host: "cloudfront.cn-northwest-1.amazonaws.com.cn"),
+        (prefix: "us-gov-", region: "us-gov-west-1", host: "cloudfront.amazonaws.com"),
+        (prefix: "eusc-", region: "eusc-de-east-1", host: "cloudfront.amazonaws.eu"),
+    ]
 
     package var reading: AWSRequest { AWSRequest(origin: origin, path: place) }
 
@@ -56,7 +64,7 @@ package struct CloudFrontDistribution: Hashable, Sendable {
     ///   - reference: the same again makes no second invalidation.
     /// - Returns: the request, to be signed.
     package func invalidating(_ paths: [String], reference: String) -> AWSRequest {
-        let items = paths.map { "<Path>\(XMLNode.escape($0))</Path>" }.joined()
+        let items = paths.map { "<Path>\(XMLNode.escape(Self.asInURL($0)))</Path>" }.joined()
         let list = "<Paths><Quantity>\(paths.count)</Quantity><Items>\(items)</Items></Paths>"
         let batch = "\(list)<CallerReference>\(XMLNode.escape(reference))</CallerReference>"
         let space = "http://cloudfront.amazonaws.com/doc/2020-05-31/"
@@ -67,6 +75,12 @@ package struct CloudFrontDistribution: Hashable, Sendable {
             headers: [AWSRequest.Pair("content-type", "text/xml")],
             body: Array("<InvalidationBatch xmlns=\"\(space)\">\(batch)</InvalidationBatch>".utf8)
         )
+    }
+
+    /// CloudFront refuses what a URL cannot hold. What is encoded already stays as it is.
+    private static func asInURL(_ path: String) -> String {
+        let unsafe = /[^!#-;=?-\[\]_a-z~]|%(?![0-9A-Fa-f]{2})/.matchingSemantics(.unicodeScalar)
+        return path.replacing(unsafe) { AWSRequest.encode(String($0.output)) }
     }
 
     package func reading(invalidation id: String) -> AWSRequest {

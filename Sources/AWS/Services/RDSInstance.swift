@@ -131,11 +131,28 @@ extension AWSFailure {
 }
 
 extension RDSInstance.State {
-    /// It may be busy besides.
-    package var isAvailable: Bool { ["available", "backing-up", "storage-optimization"].contains(status) }
+    // RDS gets new states every year, most of them for work beside which an instance serves. So these name the states that are known
+    // to be bad (User Guide, "Viewing DB instance status").
 
     /// Whether it will not serve before people have done something.
-    package var hasFailed: Bool { status == "failed" || status.hasPrefix("incompatible-") }
+    package var hasFailed: Bool {
+        ["failed", "restore-error", "insufficient-capacity"].contains(status)
+            || ["incompatible-", "inaccessible-encryption-credentials"].contains(where: status.hasPrefix)
+    }
+
+    /// Whether it serves no one.
+    package var isDown: Bool {
+        hasFailed
+            || ["creating", "deleting", "rebooting", "starting", "stopped", "stopping", "storage-full"].contains(status)
+    }
+
+    /// Whether it serves, and no change is under way that may restart it. It may be busy besides.
+    package var isAvailable: Bool {
+        !isDown
+            && !["modifying", "renaming", "upgrading", "maintenance", "moving-to-vpc", "converting-to-vpc"].contains(
+                status
+            )
+    }
 
     /// How instances of a region call it: those of others by its ARN.
     package func reference(in region: String) -> String {
@@ -182,12 +199,11 @@ extension RDSInstance.State {
         for (index, log) in found.all("EnabledCloudwatchLogsExports").flatMap({ $0.texts("member") }).enumerated() {
             add("EnableCloudwatchLogsExports.member.\(index + 1)", log)
         }
-        // A small gp3 volume has a fixed speed, which RDS tells but does not take (User Guide, "gp3 storage").
-        let size = found["AllocatedStorage"].flatMap { Int($0) } ?? 0
-        if found["StorageType"] != "gp3" || size >= 400 {
-            add("Iops", found["Iops"])
-            add("StorageThroughput", found["StorageThroughput"])
-        }
+        // RDS tells the speed of every volume, and takes it only where it can be chosen (User Guide, "gp3 storage").
+        let type = found["StorageType"] ?? ""
+        let isLargeGP3 = type == "gp3" && (found["AllocatedStorage"].flatMap { Int($0) } ?? 0) >= 400
+        if isLargeGP3 || type.hasPrefix("io") { add("Iops", found["Iops"]) }
+        if isLargeGP3 { add("StorageThroughput", found["StorageThroughput"]) }
         return settings
     }
 

@@ -22,16 +22,17 @@ package struct S3Page: Hashable, Sendable {
     /// `nil` for anything else than such a list.
     package init?(_ answer: [UInt8]) {
         guard let list = XMLNode(answer), list.name == "ListBucketResult" else { return nil }
+        let decode = Self.decoding(of: list)
         let entries = list.all("Contents")
         objects = entries.compactMap { entry in
-            guard let key = entry["Key"].flatMap(Self.decode), let bytes = entry["Size"].flatMap({ Int64($0) }),
+            guard let key = entry["Key"].flatMap(decode), let bytes = entry["Size"].flatMap({ Int64($0) }),
                 let modified = entry["LastModified"].flatMap({ Timestamp(ofAWS: $0) }), bytes >= 0
             else { return nil }
             let isInGlacier = entry["StorageClass"].map(Self.archives.contains) ?? false
             return Object(key: key, modified: modified, bytes: bytes, isInGlacier: isInGlacier)
         }
         let groups = list.all("CommonPrefixes")
-        prefixes = groups.compactMap { $0["Prefix"].flatMap(Self.decode) }
+        prefixes = groups.compactMap { $0["Prefix"].flatMap(decode) }
         next = list["IsTruncated"] == "true" ? list["NextContinuationToken"] : nil
         // An entry that cannot be read must not look like a missing one.
         guard objects.count == entries.count, prefixes.count == groups.count,
@@ -40,6 +41,12 @@ package struct S3Page: Hashable, Sendable {
     }
 
     private static let archives = ["GLACIER", "DEEP_ARCHIVE"]
+
+    /// Not every store encodes the keys as it was asked to. One that does says so.
+    fileprivate static func decoding(of list: XMLNode) -> (String) -> String? {
+        guard list["EncodingType"] == "url" else { return { $0 } }
+        return decode
+    }
 
     /// Some encode a blank as `+`, as forms do.
     package static func decode(_ text: String) -> String? {
@@ -98,8 +105,7 @@ package struct S3VersionPage: Hashable, Sendable {
     /// `nil` for anything else than such a list.
     package init?(_ answer: [UInt8]) {
         guard let list = XMLNode(answer), list.name == "ListVersionsResult" else { return nil }
-        // Not every store encodes the keys as it was asked to.
-        let decode = list["EncodingType"] == "url" ? S3Page.decode : { $0 }
+        let decode = S3Page.decoding(of: list)
         let nodes = list.children.filter { $0.name == "Version" || $0.name == Version.deletion }
         let found = nodes.compactMap { Version($0, decode) }
         // Some stores list the deletions of a page after its versions. Where the order is right it tells more than the whole seconds.
@@ -117,4 +123,7 @@ package struct S3VersionPage: Hashable, Sendable {
 
     /// Whether a bucket keeps earlier versions, or has done so, from the answer to ``S3Bucket/readingVersioning``.
     package static func areKept(_ answer: [UInt8]) -> Bool { XMLNode(answer)?["Status"] != nil }
+
+    /// Whether it keeps those of new objects, from the same answer. Its versioning may be suspended.
+    package static func areStillKept(_ answer: [UInt8]) -> Bool { XMLNode(answer)?["Status"] == "Enabled" }
 }

@@ -38,8 +38,11 @@ package struct StoredParameter: Hashable, Sendable {
     package var reading: AWSRequest { request("GetParameter", Question(name: name, isDecrypted: true)) }
 
     /// Reads with which key a value is encrypted.
-    package var readingKey: AWSRequest {
-        request("DescribeParameters", Question(filters: [Question.Filter(values: [name])]))
+    ///
+    /// - Parameter token: where the search goes on, as the answer before has told; `nil` at first.
+    /// - Returns: the request, to be signed.
+    package func readingKey(after token: String?) -> AWSRequest {
+        request("DescribeParameters", Question(filters: [Question.Filter(values: [name])], token: token))
     }
 
     /// Changes its value. An existing parameter keeps its type, but not its key.
@@ -57,14 +60,20 @@ package struct StoredParameter: Hashable, Sendable {
         return parameter
     }
 
-    /// The answer to ``readingKey``.
-    ///
-    /// - Throws: where there is none.
-    package static func key(in answer: [UInt8]) throws(AWSFailure) -> String {
-        guard let key = (try? JSONDecoder().decode(Keys.self, from: Data(answer)))?.parameters.first?.key else {
+    /// What an answer to ``readingKey(after:)`` holds. The service searches a page at a time, so many may be empty.
+    package enum KeySearch: Hashable, Sendable {
+        case found(String)
+        case goesOn(token: String)
+    }
+
+    /// - Throws: where the search has ended without a key.
+    package static func key(in answer: [UInt8]) throws(AWSFailure) -> KeySearch {
+        let page = try? JSONDecoder().decode(Keys.self, from: Data(answer))
+        if let key = page?.parameters.first?.key { return .found(key) }
+        guard let token = page?.token, !token.isEmpty else {
             throw AWSFailure("its key is not known, and another would lock its readers out")
         }
-        return key
+        return .goesOn(token: token)
     }
 
     private func request(_ action: String, _ question: Question) -> AWSRequest {
@@ -100,6 +109,7 @@ package struct StoredParameter: Hashable, Sendable {
         var overwrite: Bool?
         var key: String?
         var filters: [Filter]?
+        var token: String?
 
         private enum CodingKeys: String, CodingKey {
             case name = "Name"
@@ -108,6 +118,7 @@ package struct StoredParameter: Hashable, Sendable {
             case overwrite = "Overwrite"
             case key = "KeyId"
             case filters = "ParameterFilters"
+            case token = "NextToken"
         }
     }
 
@@ -125,8 +136,12 @@ package struct StoredParameter: Hashable, Sendable {
         }
 
         var parameters: [Parameter]
+        var token: String?
 
-        private enum CodingKeys: String, CodingKey { case parameters = "Parameters" }
+        private enum CodingKeys: String, CodingKey {
+            case parameters = "Parameters"
+            case token = "NextToken"
+        }
     }
 }
 

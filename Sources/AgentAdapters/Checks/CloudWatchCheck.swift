@@ -62,8 +62,8 @@ extension LocalCheckRunner {
     /// Whether a distribution is there for customers, by the names that they ask for.
     func lookAtDistribution(_ check: AssignedCheck) async -> Observation {
         guard let id = check.text("distribution") else { return .notRun("the check names no distribution") }
-        let distribution = CloudFrontDistribution(id, endpoint: check.text("endpoint"))
-        return await ask("CloudFront", by: "cloudfront", check) { _, ask throws(AWSFailure) in
+        let distribution = CloudFrontDistribution(id, near: Self.region(of: check), endpoint: check.text("endpoint"))
+        return await ask("CloudFront", by: "cloudfront", in: distribution.region, check) { _, ask throws(AWSFailure) in
             let answer = try await ask(distribution.reading) { distribution.refusal(status: $0, $1) }
             let state = try distribution.state(in: answer)
             guard state.isEnabled else { return (.failed, "the distribution \(id) is disabled") }
@@ -74,16 +74,18 @@ extension LocalCheckRunner {
         }
     }
 
+    private static func region(of check: AssignedCheck) -> String { check.text("aws_region") ?? "\(check.subject)" }
+
     private typealias Ask = (AWSRequest, @escaping (Int, [UInt8]) -> AWSFailure) async throws(AWSFailure) -> [UInt8]
 
     private func ask(
         _ name: String,
         by service: String,
+        in fixed: String? = nil,
         _ check: AssignedCheck,
         _ look: (_ region: String, _ ask: Ask) async throws(AWSFailure) -> Judgement
     ) async -> Observation {
-        let usual = service == "cloudfront" ? CloudFrontDistribution.region : "\(check.subject)"
-        let region = check.text("aws_region") ?? usual
+        let region = fixed ?? Self.region(of: check)
         let file = check.text("credentials_file").map {
             AWSCredentialSource.file($0, profile: check.text("profile") ?? "default")
         }

@@ -34,7 +34,7 @@ extension LocalCheckRunner {
             let metric = CloudWatchMetric(
                 "ReplicaLag",
                 of: "AWS/RDS",
-                ["DBInstanceIdentifier": rds.own.instance],
+                ["DBInstanceIdentifier": state.name],
                 "Maximum",
                 each: Self.minute
             )
@@ -65,15 +65,4 @@ extension LocalCheckRunner {
     }
 
     private static let minute = Duration.seconds(60)
-}
-
-extension RDSInstance.State {
-    /// Whether it serves no one (Amazon RDS User Guide, "Viewing DB instance status").
-    fileprivate var isDown: Bool {
-        let down = [
-            "creating", "deleting", "failed", "inaccessible-encryption-credentials", "rebooting", "restore-error",
-            "starting", "stopped", "stopping", "storage-full",
-        ]
-        return down.contains(status) || status.hasPrefix("incompatible-")
-    }
 }

@@ -32,7 +32,7 @@ extension LocalCheckRunner {
 
     private static func complaint(about client: ContentClient, isReplicated: Bool) async throws(AWSFailure) -> String? {
         let bucket = client.bucket
-        guard S3VersionPage.areKept(try await client.ask(bucket.readingVersioning).body) else {
+        guard S3VersionPage.areStillKept(try await client.ask(bucket.readingVersioning).body) else {
             return "\(bucket.name) keeps no versions: enable its versioning"
         }
         guard isReplicated else { return nil }

@@ -67,12 +67,22 @@ struct ParameterStore: ParameterPlace {
     /// The store is asked only when the value is set.
     func defect() -> String? { nil }
 
+    private func key() async throws(AWSFailure) -> String {
+        var token: String?
+        while true {
+            switch try StoredParameter.key(in: try await ask(parameter.readingKey(after: token))) {
+            case .found(let key): return key
+            case .goesOn(let next): token = next
+            }
+        }
+    }
+
     /// Creates no parameter by a wrong name, and no new version without a change.
     func set(to value: String) async throws(PortError) {
         let present = try await content()
         guard present.value != value else { return }
         do throws(AWSFailure) {
-            let key = present.isSecure ? try StoredParameter.key(in: try await ask(parameter.readingKey)) : nil
+            let key = present.isSecure ? try await self.key() : nil
             _ = try await ask(parameter.setting(to: value, encryptedWith: key))
         } catch {
             // It may have been set although the answer was lost.

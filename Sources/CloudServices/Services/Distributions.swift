@@ -11,9 +11,9 @@ struct DistributionClient: Sendable {
     private let client: AWSClient
 
     init(of id: String, at service: AWSServiceDefinition) {
-        distribution = CloudFrontDistribution(id, endpoint: service.origin)
+        distribution = CloudFrontDistribution(id, near: service.regionCode, endpoint: service.origin)
         var global = service
-        global.region = CloudFrontDistribution.region
+        global.region = distribution.region
         client = global.makeClient(of: "cloudfront", over: WebClient())
     }
 
@@ -47,7 +47,10 @@ struct Invalidation: ServiceWork {
             while !state.isCompleted {
                 if pace.isDue { order.print("waiting until every edge location has dropped its copies") }
                 try? await Task.sleep(for: .seconds(2))
-                let answer = try await client.ask(distribution.reading(invalidation: state.id))
+                let reading = distribution.reading(invalidation: state.id)
+                let answer = try await outlasting(order.print) { () async throws(AWSFailure) in
+                    try await client.ask(reading)
+                }
                 state = try distribution.invalidation(in: answer)
             }
         } catch {
@@ -95,7 +98,7 @@ struct AliasMove: ServiceWork {
                 }
             }
             var pace = Pace()
-            while try await !client.state().isDeployed {
+            while try await !outlasting(order.print, client.state).isDeployed {
                 if pace.isDue { order.print("waiting until every edge location knows") }
                 try? await Task.sleep(for: .seconds(2))
             }

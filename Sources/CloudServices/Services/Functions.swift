@@ -21,7 +21,7 @@ struct FunctionRestart: ServiceWork {
         do throws(AWSFailure) {
             try await mark()
             var pace = Pace()
-            while !(try isSettled(try await settings())) {
+            while !(try isSettled(try await outlasting(order.print, settings))) {
                 if pace.isDue { order.print("waiting for Lambda to carry out the change") }
                 await pace.pause()
             }
@@ -119,7 +119,9 @@ struct FunctionRollback: ServiceWork {
             }
             var change = present
             change.version = version
-            change.description = "\(mark)from version \(present.version)"
+            // An alias's description has room for 256 characters.
+            let bad = ([present.version] + rolledBack(present)).filter { $0 != version }.prefix(12)
+            change.description = "\(mark)from version \(bad.joined(separator: ", "))"
             // All calls go to that one version.
             change.routing = LambdaFunction.Alias.Routing()
             do throws(AWSFailure) {
@@ -154,23 +156,34 @@ struct FunctionRollback: ServiceWork {
         try LambdaFunction.read(try await client.ask(function.reading(alias: alias), refusal: refusal))
     }
 
-    /// The newest version that is older than the present one.
+    /// The newest version that is older than the present one, and was not rolled back itself.
     private func previous(of alias: LambdaFunction.Alias) async throws(AWSFailure) -> String {
         guard let present = Int(alias.version) else {
             throw AWSFailure("the alias leads to \(alias.version), which has no version before it: publish versions")
         }
+        let bad = rolledBack(alias)
         var (newest, marker) = (Int?.none, String?.none)
         repeat {
             let answer = try await client.ask(function.versions(from: marker), refusal: refusal)
             let page: LambdaFunction.Versions = try LambdaFunction.read(answer)
-            let older = page.versions.compactMap { Int($0.version) }.filter { $0 < present }
+            let older = page.versions.filter { !bad.contains($0.version) }.compactMap { Int($0.version) }.filter {
+                $0 < present
+            }
             newest = (older + (newest.map { [$0] } ?? [])).max()
             marker = page.next
         } while marker?.isEmpty == false
         guard let newest else {
-            throw AWSFailure("there is no version before \(present): it was deleted, or this is the first")
+            throw AWSFailure(
+                "there is no version before \(present): it was deleted or rolled back, or this is the first"
+            )
         }
         return "\(newest)"
+    }
+
+    /// The versions that earlier rollbacks have left, the latest first. Deployments keep the description that tells them.
+    private func rolledBack(_ alias: LambdaFunction.Alias) -> [String] {
+        let list = alias.description?.wholeMatch(of: /rolled back by Holdfast \(.*\) from version (.*)/)?.1 ?? ""
+        return list.split(separator: ", ").map(String.init)
     }
 
     private var mark: String { "rolled back by Holdfast (\(order.mark)) " }

@@ -64,7 +64,7 @@ extension AccessPolicy {
                 Statement(actions: ["route53:ChangeResourceRecordSets"], resources: [place], condition: condition)
             )
         }
-        return policy
+        return policy.inPartition(of: plan)
     }
 
     /// What an agent needs: for what its file names, as far as the plan uses it.
@@ -118,6 +118,28 @@ extension AccessPolicy {
             policy.allow("rds", ["DescribeDBInstances", "RestoreDBInstanceToPointInTime"], on: "*")
             policy.allow("rds", ["AddTagsToResource", "DeleteDBInstance"], on: "arn:aws:rds:*:*:db:holdfast-test-*")
         }
+        return policy.inPartition(of: plan)
+    }
+
+    /// China, GovCloud and Europe's own cloud have other names for everything. Plans may call their regions as they like, so those of the
+    /// resources come first.
+    private func inPartition(of plan: Plan) -> AccessPolicy {
+        let own = statements.flatMap(\.resources).compactMap {
+            $0.split(separator: ":", omittingEmptySubsequences: false).dropFirst(3).first
+        }
+        let regions =
+            own.map(String.init) + plan.dns.compactMap { $0.with["region"]?.scalarText }
+            + plan.regions.map(\.id.rawValue)
+        let partitions = [("cn-", "aws-cn"), ("us-gov-", "aws-us-gov"), ("eusc-", "aws-eusc")]
+        guard let (_, name) = partitions.first(where: { prefix, _ in regions.contains { $0.hasPrefix(prefix) } }) else {
+            return self
+        }
+        var policy = self
+        for index in statements.indices {
+            policy.statements[index].resources = statements[index].resources.map {
+                $0.replacing("arn:aws:", with: "arn:\(name):")
+            }
+        }
         return policy
     }
 
@@ -125,9 +147,13 @@ extension AccessPolicy {
         // Names change while an old instance is replaced.
         allow("rds", ["DescribeDBInstances"], on: "*")
         allow("cloudwatch", ["GetMetricStatistics"], on: "*")
-        let arn = { (region: String?, instance: String) in "arn:aws:rds:\(region ?? "*"):*:db:\(instance)" }
-        let own = arn(rds.shared.region, rds.own.instance)
-        let places = [own, "\(own)-*"] + (rds.own.source.map { [arn($0.region, $0.instance)] } ?? [])
+        let arn = { (region: String?, instance: String) in "arn:aws:rds:\(region ?? "*"):*:db:\(instance.lowercased())"
+        }
+        // A long name is cut short before the time is added to it.
+        let kept = rds.own.instance.count > 39 ? "\(rds.own.instance.prefix(38))*" : "\(rds.own.instance)-*"
+        let places =
+            [rds.own.instance, kept].map { arn(rds.shared.region, $0) }
+            + (rds.own.source.map { [arn($0.region, $0.instance)] } ?? [])
         if steps.contains(.postgres(.promote)) {
             allow("rds", ["PromoteReadReplica", "ModifyDBInstance", "AddTagsToResource"], on: places)
         }
@@ -137,6 +163,8 @@ extension AccessPolicy {
         }
         let actions = ["StopDBInstance", "ModifyDBInstance", "AddTagsToResource", "RebootDBInstance"]
         allow("rds", actions, on: places)
+        // The new replica is given the old instance's parameter group.
+        allow("rds", ["ModifyDBInstance"], on: "arn:aws:rds:\(rds.shared.region ?? "*"):*:pg:*")
         // It also names groups of subnets and parameters.
         allow("rds", ["CreateDBInstanceReadReplica"], on: "*")
     }
@@ -161,7 +189,10 @@ extension AccessPolicy {
         if let bucket = service.s3?.own.bucket {
             let actions = ["GetBucketVersioning", "GetReplicationConfiguration", "ListBucketVersions"]
             allow("s3", actions, on: "arn:aws:s3:::\(bucket)")
-            if check.uses.kind == .manifest { allow("s3", ["GetObject"], on: "arn:aws:s3:::\(bucket)/*") }
+            if check.uses.kind == .manifest {
+                allow("s3", ["GetObject"], on: "arn:aws:s3:::\(bucket)/*")
+                allow(["GetObject"], onManifestOf: service)
+            }
         }
         if let stack = service.cloudFormation { allow(stack) }
     }
@@ -183,9 +214,24 @@ extension AccessPolicy {
         if let id = service.cloudFront?.own.distribution {
             let more = action == .moveAlias ? ["AssociateAlias"] : ["CreateInvalidation", "GetInvalidation"]
             allow("cloudfront", ["GetDistribution"] + more, on: "arn:aws:cloudfront::*:distribution/\(id)")
+            // Also on the distribution that has the name now, which no file names.
+            if action == .moveAlias {
+                allow("cloudfront", ["UpdateDistribution"], on: "arn:aws:cloudfront::*:distribution/*")
+            }
         }
         if let stack = service.cloudFormation { allow(stack) }
         if let bucket = service.s3?.own.bucket { allow(action, onBucket: bucket) }
+        allow(
+            ["GetObject"] + (action == .manifest ? ["PutObject", "AbortMultipartUpload"] : []),
+            onManifestOf: service
+        )
+    }
+
+    /// One that lies in another bucket. Without the right to list that, a manifest that is missing looks forbidden.
+    private mutating func allow(_ actions: [String], onManifestOf service: ServiceDefinition) {
+        guard let manifest = service.s3?.own.manifest else { return }
+        allow("s3", actions, on: "arn:aws:s3:::\(manifest)")
+        allow("s3", ["ListBucket"], on: "arn:aws:s3:::\(manifest.prefix { $0 != "/" })")
     }
 
     private mutating func allow(_ action: ServiceAction, onBucket bucket: String) {

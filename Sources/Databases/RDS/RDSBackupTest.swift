@@ -129,7 +129,7 @@ package struct RDSBackupTest: Sendable {
         }
         var wait = RDSWait(print: print)
         while true {
-            let state = try await found()
+            let state = try await outlasting(print, found)
             guard state?.hasFailed != true else { throw AWSFailure("the restore failed: \(state?.status ?? "")") }
             if let state, state.isAvailable, state.address != nil { return state }
             await wait.pause("waiting for the restored instance: \(state?.status ?? "not there yet")")

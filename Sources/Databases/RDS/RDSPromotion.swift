@@ -91,7 +91,9 @@ package struct RDSPromotion {
     private var name: String { client.instance.name }
 
     private func look() async throws(PortError) -> RDSInstance.State {
-        do throws(AWSFailure) { return try await client.state() } catch { throw PortError(error, about: name) }
+        do throws(AWSFailure) { return try await outlasting(print, client.state) } catch {
+            throw PortError(error, about: name)
+        }
     }
 
     /// Waits until it is an instance of its own. It asks again while RDS is busy, for example with a backup.
@@ -100,6 +102,9 @@ package struct RDSPromotion {
         while true {
             let state = try await look()
             if state.source == nil, state.isAvailable { return state }
+            guard !state.hasFailed else {
+                throw PortError(.rejected, "\(name) cannot be promoted: it is \(state.status)")
+            }
             if state.source != nil, !isAccepted {
                 // Another epoch may have begun while it waited.
                 try order.note()

@@ -45,11 +45,13 @@ extension Route53Provider {
         guard change.asked.map({ now - $0 >= Self.lookPause }) ?? true else {
             throw PortError(.conditionFailed, onItsWay)
         }
-        let answer = Route53.change(in: try await ask(service.change(change.id)))
+        // After a failure of us-east-1 Route 53 may have forgotten a change. Then its records tell whether it was made.
+        let answer = try await ask(service.change(change.id), unless: "NoSuchChange")
+        let isOver = answer.isEmpty || Route53.change(in: answer)?.isInSync == true
         try memory.withLock { memory throws(PortError) in
             // Another change may have been made meanwhile.
             guard memory.change?.id == change.id else { return }
-            memory.change = answer?.isInSync == true ? nil : SentChange(id: change.id, asked: now)
+            memory.change = isOver ? nil : SentChange(id: change.id, asked: now)
             guard memory.change == nil else { throw PortError(.conditionFailed, onItsWay) }
         }
     }
@@ -125,7 +127,8 @@ extension Route53Provider {
     }
 
     /// - Throws: ``PortError`` `.unavailable` for what can pass without a change of the plan, as new credentials can make it.
-    private func ask(_ request: AWSRequest) async throws(PortError) -> [UInt8] {
+    /// Returns nothing for a refusal with that code.
+    private func ask(_ request: AWSRequest, unless code: String? = nil) async throws(PortError) -> [UInt8] {
         do throws(AWSFailure) {
             return try await client.ask(
                 request,
@@ -134,6 +137,7 @@ extension Route53Provider {
                 until: time.now.instant + settings.timeout * 3
             ) { Route53Refusal(status: $0.status ?? 0, $0.body).failure }
         } catch {
+            if let code, error.code == code { return [] }
             let canPass = error.isPassing || error.isOurs
             // The zone may have been deleted and made again, with another id.
             if !canPass { memory.withLock { $0.zone = nil } }
