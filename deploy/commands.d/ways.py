@@ -39,7 +39,9 @@ WAYS = {
     "deploy/lab": "lab; {}",
     "deploy/lab --binaries": "deploy/lab down; {}",
     "deploy/lab resume": "lab; deploy/lab pause c1; {}",
-    "deploy/lab shell us-east-1 holdfast-agent database rejoin": "replaced; {}",
+    # If the last order has not reached the standby, it ends with the command that keeps it.
+    "deploy/lab shell us-east-1 holdfast-agent database rejoin":
+        'replaced; said=$({}) || deploy/lab shell us-east-1 $(echo "$said" | tail -n 1)',
     "deploy/lab soak": "deploy/lab down; {}",
     "deploy/lab up": "deploy/lab down; {}",
     "holdfast agents drain": "at us-west-2; {}; used_again",
