@@ -58,6 +58,19 @@ struct ContentRestoreTests {
         #expect(try agent.run(services, restore, step: "restore").output.contains("::output restored=0\n"))
     }
 
+    @Test func aDeletedObjectInGlacierCountsOnlyWhenItCanBeRead() throws {
+        try agent.aws.makeBucketWithVersions(name)
+        let keys = [#""Key": "cold""#, #""Key": "thawed""#]
+        for key in keys { try call("put_object", #"\#(key), "Body": "good", "StorageClass": "GLACIER""#) }
+        try call("restore_object", #"\#(keys[1]), "RestoreRequest": {"Days": 1}"#)
+        try agent.aws.age(name, minutes: 300)
+        for key in keys { try call("delete_object", key) }
+        let run = try agent.run(services, restore + ["--since", "2h"])
+        #expect(run.status != 0 && run.output.contains("such as cold: it lies in an archive"), "\(run.output)")
+        try #require(run.output.contains("::output restored=1\n"), "\(run.output)")
+        #expect(try !call("head_object", keys[1]).contains("GLACIER"))
+    }
+
     /// Uploads an object in three parts, with headers and tags, and overwrites it hours later.
     private func makeObjectOfParts() throws {
         let headers = #""ContentType": "text/css", "CacheControl": "max-age=60", "Metadata": {"owner": "a b"}"#

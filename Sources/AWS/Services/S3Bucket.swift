@@ -84,7 +84,7 @@ package struct S3Bucket: Hashable, Sendable {
     package func copying(_ version: S3VersionPage.Version) -> AWSRequest {
         var copy = request(objectPath(version.key), method: .put)
         copy.headers.append(source(version))
-        copy.headers.append(AWSRequest.Pair("x-amz-storage-class", version.storageClass))
+        copy.headers.append(AWSRequest.Pair("x-amz-storage-class", version.classOfCopy))
         return copy
     }
 
@@ -153,7 +153,7 @@ extension AWSFailure {
         switch code {
         case "NoSuchBucket":
             self.init("there is no bucket \(bucket.name)")
-        case "InvalidObjectState":
+        case "InvalidObjectState", "ObjectNotInActiveTierError":
             // Intelligent-Tiering archives objects too, and no list shows which.
             self.init("it lies in an archive (\(code)): restore it with S3's RestoreObject, which takes hours")
             isArchived = true

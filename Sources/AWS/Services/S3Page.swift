@@ -40,7 +40,7 @@ package struct S3Page: Hashable, Sendable {
         else { return nil }
     }
 
-    private static let archives = ["GLACIER", "DEEP_ARCHIVE"]
+    fileprivate static let archives = ["GLACIER", "DEEP_ARCHIVE"]
 
     /// Not every store encodes the keys as it was asked to. One that does says so.
     fileprivate static func decoding(of list: XMLNode) -> (String) -> String? {
@@ -69,6 +69,10 @@ package struct S3VersionPage: Hashable, Sendable {
         package var isDeletion: Bool
         /// It was uploaded in parts, as everything of more than 5 GB.
         package var hasParts: Bool { tag.contains("-") }
+        /// No one can read it before it is restored from the archive, and then only for some days.
+        package var isInGlacier: Bool { S3Page.archives.contains(storageClass) }
+        /// That of a copy, which customers have to be able to read.
+        var classOfCopy: String { isInGlacier ? "STANDARD" : storageClass }
 
         fileprivate init?(_ node: XMLNode, _ decode: (String) -> String?) {
             guard let key = node["Key"].flatMap(decode), let id = node["VersionId"],

@@ -97,7 +97,7 @@ package struct S3Upload: Hashable, Sendable {
         let kept = kept.compactMap { name in description.header(name).map { AWSRequest.Pair(name, $0) } }
         let own = description.headers(beginningWith: "x-amz-meta-").map { AWSRequest.Pair($0.name, $0.value) }
         let tagging = pairs.isEmpty ? [] : [AWSRequest.Pair("x-amz-tagging", pairs.joined(separator: "&"))]
-        return [AWSRequest.Pair("x-amz-storage-class", version.storageClass)] + kept + own + tagging
+        return [AWSRequest.Pair("x-amz-storage-class", version.classOfCopy)] + kept + own + tagging
     }
 
     private static let kept = [

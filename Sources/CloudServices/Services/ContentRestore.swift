@@ -36,6 +36,11 @@ struct ContentRestore: ServiceWork {
             let tally = try await restore()
             order.print("::output restored=\(tally.restored)")
             order.print("::output summary=restored \(tally.restored) \(what)")
+            if tally.restored > 0 {
+                order.print(
+                    "if the bucket is replicated, restore the other one too: S3 does not pass on that a deletion was undone"
+                )
+            }
             guard let first = tally.first else { return }
             let reason = "such as \(first.key): \(first.reason.message)"
             throw AWSFailure("\(tally.failed) objects are not restored, \(reason)")

@@ -74,7 +74,8 @@ struct ObjectHistory {
         let isSame =
             !newest.isDeletion && newest.bytes == right.bytes && (newest.tag == right.tag || newest.modified >= start)
         guard !isSame else { return nil }
-        return isOverwritten ? .copy(right) : .undelete(deletions)
+        // Lifecycle rules archive what was deleted. Without its marks it would be there again, and still not be readable.
+        return isOverwritten || right.isInGlacier ? .copy(right) : .undelete(deletions)
     }
 
     /// For more of them, one copy takes less time.
