@@ -84,8 +84,11 @@ extension Controller {
             let since = "since \(obstacle.since): \(obstacle.reason)"
             answer.message = "\(settings.id) waits for the coordination store, \(since)"
         }
-        if (try? OperatorJSON.command(from: request.body)) == .status {
+        let command = try? OperatorJSON.command(from: request.body)
+        if command == .status {
             answer.body = .status(.beforeTheStart(of: settings.id, obstacle: start.obstacle, at: now))
+        } else if command == .agents {
+            answer.body = .agents(start.connected.map(AgentStateView.init))
         }
         reply(answer, to: number)
     }
@@ -109,6 +112,25 @@ extension StatusView {
             openIncidents: [],
             openExecutions: [],
             questions: []
+        )
+    }
+}
+
+extension AgentStateView {
+    /// Only what it has said of itself: no report is read yet.
+    fileprivate init(_ arrival: StartState.Arrival) {
+        self.init(
+            agent: arrival.agent,
+            region: arrival.region,
+            isConnected: true,
+            isDrained: false,
+            version: arrival.hello?.version,
+            heardAgo: nil,
+            loopLag: nil,
+            fences: arrival.hello?.fences ?? [],
+            leases: [],
+            hooks: arrival.hello?.hooks ?? [],
+            checks: []
         )
     }
 }
@@ -139,9 +161,11 @@ struct StartState {
 
     mutating func forget(_ agent: AgentID) { arrivals[agent] = nil }
 
-    /// Those that are connected now, by name.
+    /// By name.
+    var connected: [Arrival] { arrivals.values.sorted { $0.agent < $1.agent } }
+
     mutating func takeArrivals() -> [Arrival] {
         defer { arrivals = [:] }
-        return arrivals.values.sorted { $0.agent < $1.agent }
+        return connected
     }
 }

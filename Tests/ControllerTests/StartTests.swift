@@ -22,6 +22,8 @@ import Testing
             }
             #expect(view.leader == nil && view.controller == "c1")
             #expect(view.undecided?.reason.contains("did not take register") == true)
+            let agents = try await bench.ask(.agents)
+            #expect(agents.outcome == .noQuorumOrLeader && agents.body == .agents([]))
             let order = try await bench.ask(.freeze(application: nil, reason: "storm", duration: nil))
             #expect(order.outcome == .noQuorumOrLeader)
             try await bench.waitUntilItLeads()

@@ -30,10 +30,16 @@ private struct AgentsListCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let views = try await connection.cluster(in: environment).ask(.agents)
+        let (views, failure) = try await connection.cluster(in: environment).answerAndFailure(to: .agents)
+        // A controller that waits for its store tells who has reached it. Programs would take that for the whole list.
+        if var failure, output.output == .json {
+            failure.isShown = false
+            throw failure
+        }
         // A program that reads it wants each agent in one line.
         let width = environment.terminal.isInteractive ? environment.terminal.size.columns : nil
         try output.show(views, in: environment, as: AgentText.lines(views, within: width))
+        if let failure { throw failure }
     }
 }
 
