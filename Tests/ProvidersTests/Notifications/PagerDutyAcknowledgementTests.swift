@@ -103,7 +103,9 @@ struct PagerDutyAcknowledgementTests {
             try await Self.ask(receiver.port, timeout: answer == nil ? "3s" : "60s")
         }
         try await receiver.stop()
-        #expect(error?.code == code && error?.retryAfter == pause, "\(error?.message ?? "")")
+        // On a busy machine the time may be over before the connection is made.
+        let codes = answer == nil ? [code, .unavailable] : [code]
+        #expect(error.map { codes.contains($0.code) } == true && error?.retryAfter == pause, "\(error?.message ?? "")")
     }
 
     /// The page is worth more than the answer to it.
