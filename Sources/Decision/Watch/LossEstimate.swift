@@ -83,7 +83,10 @@ private struct Shortfall {
     ) {
         if let own = standby.received[gauge]?.timeline, sources.haveLeft(own, gauge) { return nil }
         if let received = standby.received[gauge], let source = received.source(among: sources, gauge),
-            let newest = source.newest
+            let newest = source.newest,
+            // A look from before the source's first one may lack what was written in between, and is no less true for that.
+            source.complete(with: received.position) != nil
+                || sources.wereHeard(by: received.takenAt, gauge, on: source.timeline)
         {
             guard let complete = source.complete(with: received.position) else { return nil }
             // Where it was seen to take writes after that, they need no lease.
@@ -111,6 +114,11 @@ private struct Shortfall {
 }
 
 extension [ReplicationView] {
+    /// Whether every agent that knows the log of that timeline had told of it by then.
+    fileprivate func wereHeard(by moment: Instant, _ gauge: ReplicationView.Gauge, on timeline: Int?) -> Bool {
+        allSatisfy { $0.sources[gauge]?.timeline != timeline || $0.sourcesSince[gauge] ?? .boot <= moment }
+    }
+
     /// Whether a server that takes or took writes is no longer on that timeline, or was fenced there before it was seen to take writes:
     /// another server continues.
     fileprivate func haveLeft(_ timeline: Int, _ gauge: ReplicationView.Gauge) -> Bool {

@@ -17,6 +17,8 @@ struct ReplicationView: Hashable, Sendable {
     private(set) var received: [Gauge: ReceivedLog] = [:]
     /// Where the logs of servers that take writes were known to end.
     private(set) var sources: [Gauge: SourceSamples] = [:]
+    /// When the first of those was heard, on the present timeline.
+    private(set) var sourcesSince: [Gauge: Instant] = [:]
     /// The logs of databases that followed no other server when they were last seen.
     private(set) var primaries: [Gauge: PrimaryLog] = [:]
 
@@ -50,6 +52,7 @@ struct ReplicationView: Hashable, Sendable {
             after: primaries[gauge]
         )
         if let sentAfter, !isFenced {
+            if sources[gauge] == nil || sources[gauge]?.timeline != timeline { sourcesSince[gauge] = heardAt }
             // The server may have answered at any moment since it was asked.
             sources[gauge, default: SourceSamples()]
                 .note(end: end, at: sentAfter - check.age - latest.took, timeline: timeline, counts: .init(latest))

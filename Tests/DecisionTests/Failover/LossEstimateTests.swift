@@ -196,6 +196,16 @@ import Testing
         #expect(databases.loss(at: 60) == nil)
     }
 
+    /// Otherwise a move that a dry run has just allowed is given up, with its region fenced already.
+    @Test func theSourcesFirstWordDoesNotMakeAKnownLossUnknown() throws {
+        var databases = Databases()
+        databases.standby(has: 100, lag: 0, second: 1)
+        for second in 2...3 { databases.primary(endsAt: 200, second: Double(second)) }
+        #expect(try #require(databases.loss(at: 3)).loss == .seconds(2))
+        databases.standby(has: 100, lag: 0, second: 4)
+        #expect(databases.loss(at: 4) == nil)
+    }
+
     @Test func oneMeasureThatIsSilentMakesTheWholeLossUnknown() {
         var databases = databases(until: 20)
         databases.standby(has: 2000, second: 20)
