@@ -204,7 +204,10 @@ let package = Package(
             name: "TestSupport",
             dependencies: ["DNS", "Domain", "Ports", nio],
             path: "Tests/TestSupport",
-            exclude: ["aws.py", "aws_edge.py", "aws_front.py", "aws_rds.py", "aws_s3.py"]
+            exclude: [
+                "aws.py", "aws_edge.py", "aws_front.py", "aws_models.py", "aws_rds.py", "aws_rights.py", "aws_s3.py",
+                "aws_steering.py", "aws_strict.py",
+            ]
         ),
 
         .testTarget(name: "DomainTests", dependencies: ["Domain"]),
@@ -298,7 +301,7 @@ let package = Package(
             name: "ProvidersTests",
             dependencies: [
                 "Domain", "Decision", "Ports", "InMemoryPorts", "Cryptography", "DNS", "Providers", "TLS",
-                "AgentAdapters", "TestSupport", nio, nioPosix, nioHTTP1, logging,
+                "AWS", "HTTP", "Host", "AgentAdapters", "TestSupport", nio, nioPosix, nioHTTP1, logging,
             ],
             exclude: ["smtp.py"]
         ),

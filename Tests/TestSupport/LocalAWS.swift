@@ -4,7 +4,7 @@ import Synchronization
 /// What speaks as services of AWS do (moto): S3, the Parameter Store, Route 53, CloudWatch, RDS, Lambda, CloudFront, the token service,
 /// and an instance's metadata.
 ///
-/// One user, the instance's role and ``role`` have the rights that the guide names (aws.md). It verifies signatures, and goes with
+/// One user, the instance's role and ``role`` have the rights that the guide names (aws.md). It verifies signatures, refuses what the service models of AWS do not allow, and goes with
 /// this process, however that ends: it waits for the end of its own input, which is a pipe from here.
 package final class LocalAWS: Sendable {
     package let endpoint: String
@@ -120,15 +120,28 @@ package final class LocalAWS: Sendable {
         try JSONDecoder().decode([String].self, from: Data(try ask(["RECORDS", zone]).utf8))
     }
 
+    /// The same of those with which its name servers answer now.
+    package func answers(in zone: String) throws -> [String] {
+        try JSONDecoder().decode([String].self, from: Data(try ask(["ANSWERS", zone]).utf8))
+    }
+
+    /// Leaves only the rights of this policy, which is JSON in one line.
+    package func allow(_ policy: String) throws { try order("POLICY", "127.0.0.1", policy) }
+
     /// What another writer does just before the next change: `DELETE` or `CREATE` with record sets.
     package func race(_ action: String, _ sets: String...) throws { _ = try ask(["RACE", action] + sets) }
 
     /// Has a database on RDS in `us-east-1` be in a state such as `storage-full`.
     package func put(_ instance: String, into state: String) throws { try order("STATE", instance, "us-east-1", state) }
 
-    /// Lets the next requests to Route 53 go wrong: by a refusal with that code, `lost` (the change is made, the answer lost), or
+    /// Has a version of a Lambda function in `us-east-1` be in a state such as `Inactive`.
+    package func put(version: Int, of function: String, into state: String) throws {
+        try order("VERSION", function, "\(version)", state)
+    }
+
+    /// Lets the next requests to Route 53 go wrong: by a refusal with that code, `lost` (the change is made, the answer lost), `stranded` (the reverse), or
     /// `PENDING` (a change that is on its way). `SlowDown BUCKET` refuses changes of a bucket's objects, and
-    /// `InvalidObjectState BUCKET` parts of them. `busy` throttles any request.
+    /// `InvalidObjectState BUCKET` parts of them. `busy` throttles any request, and `lost OPERATION` loses the answer of one.
     package func disturb(_ fault: String, _ count: Int) throws { try order("FAULT", fault, "\(count)") }
 
     @discardableResult

@@ -8,9 +8,11 @@ ZONE NAME KIND SET... makes a hosted zone, public or private, and tells its id; 
 what another writer does just before the next change; FAULT WHAT COUNT lets so many requests fail (aws_front.py, aws_edge.py).
 ALARM NAME STATE makes an alarm of CloudWatch with that state. KEEP BUCKET makes one that keeps versions, and TEXT PLACE tells an object's.
 AGE BUCKET MINUTES lets all that is in it be so much older, and UPLOADS BUCKET counts those that are not completed.
-ALLOW JSON leaves agents these rights only.
+POLICY ADDRESS JSON gives those who ask from there the rights of this policy only; REFUSALS tells what was refused for its form or
+its rights (aws_strict.py). ANSWERS ZONE tells the sets that its name servers answer with.
 CALL SERVICE OPERATION JSON does as boto3 does, as a user who may do everything, and tells the answer as JSON. SERVICE@REGION is the one of
-another region. STATE INSTANCE REGION WORD lets a database on RDS be in that state.
+another region. STATE INSTANCE REGION WORD lets a database on RDS be in that state; SOURCES tells whose replica each is.
+VERSION FUNCTION NUMBER WORD does the same for Lambda.
 The words of a line are separated by tabs. PLACE is BUCKET/KEY. Each answer is one line, 0 where there is nothing to tell. A list comes
 in pages of 20 keys.
 """
@@ -28,6 +30,7 @@ import threading
 import boto3
 import flask
 from moto import settings
+from moto.awslambda.models import lambda_backends
 from moto.cloudwatch.models import cloudwatch_backends
 from moto.core import DEFAULT_ACCOUNT_ID
 from moto.iam.access_control import S3IAMRequest
@@ -42,6 +45,7 @@ from werkzeug.serving import make_server
 import aws_front
 import aws_rds
 import aws_s3
+import aws_strict
 
 os.environ["MOTO_S3_DEFAULT_MAX_KEYS"] = "20"
 REGION = "us-east-1"
@@ -52,7 +56,8 @@ RIGHTS = ["s3:ListBucket", "s3:GetObject", "ssm:GetParameter", "ssm:PutParameter
 # So moto calls those of `cloudwatch`.
 RIGHTS += ["monitoring:DescribeAlarms", "monitoring:GetMetricStatistics", "logs:FilterLogEvents"]
 RIGHTS += ["s3:GetBucketVersioning", "s3:ListBucketVersions", "s3:GetObjectVersion", "s3:PutObject", "s3:DeleteObjectVersion",
-           "s3:GetObjectTagging", "s3:AbortMultipartUpload"]
+           "s3:GetObjectTagging", "s3:AbortMultipartUpload", "s3:GetObjectAcl"]
+RIGHTS += ["monitoring:PutMetricData", "monitoring:PutMetricAlarm"]
 RIGHTS += ["s3:GetReplicationConfiguration", "cloudformation:DescribeStacks", "cloudformation:GetTemplate"]
 RIGHTS += aws_rds.RIGHTS
 RIGHTS += ["cloudfront:GetDistribution", "cloudfront:CreateInvalidation", "cloudfront:GetInvalidation",
@@ -121,7 +126,7 @@ def make_zone(zones, name, kind, *sets):
 
 
 def tell_records(zones, zone):
-    return json.dumps(aws_front.shown(zones.get_hosted_zone(zone)))
+    return json.dumps(aws_front.shown(zones.get_hosted_zone(zone).rrsets))
 
 
 def race(action, *sets):
@@ -141,7 +146,7 @@ def keep(store, bucket):
 
 def text(store, place):
     found = store.get_object(*place.split("/", 1))
-    return found.value.decode() if found else "nothing"
+    return found.value.decode().rstrip("\n") if found else "nothing"
 
 
 def call(key, service, operation, parameters):
@@ -153,11 +158,8 @@ def call(key, service, operation, parameters):
     return json.dumps(answer, default=str)
 
 
-def allow(people, actions):
-    """From now on agents may do nothing else. Moto looks at actions only, and has a name of its own for one service."""
-    names = [each.replace("cloudwatch:", "monitoring:") for each in json.loads(actions)]
-    policy = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": names, "Resource": "*"}]}
-    people.put_user_policy("agent", "agent", json.dumps(policy))
+def put_version_in_state(name, version, state):
+    lambda_backends[DEFAULT_ACCOUNT_ID][REGION].get_function(name, version).state = state
 
 
 def fail(front, what, count):
@@ -193,7 +195,8 @@ def main():
     Requests.watch()
     aws_front.install()
     front = aws_front.Front(DomainDispatcherApplication(create_backend_app))
-    server = make_server(ADDRESS, int(sys.argv[1]), front, threaded=True)
+    strict = aws_strict.Strict(front)
+    server = make_server(ADDRESS, int(sys.argv[1]), strict, threaded=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     # The first answer takes long, and a client that asks for an instance's role waits for a second only.
     connection = http.client.HTTPConnection(ADDRESS, int(sys.argv[1]))
@@ -216,8 +219,12 @@ def main():
             "AGE": lambda: aws_s3.age(store, *words),
             "UPLOADS": lambda: aws_s3.uploads(store, *words),
             "CALL": lambda: call(master, *words),
+            "SOURCES": lambda: json.dumps(aws_rds.sources()),
+            "VERSION": lambda: put_version_in_state(*words),
             "STATE": lambda: aws_rds.put_in_state(*words),
-            "ALLOW": lambda: allow(people, *words),
+            "POLICY": lambda: strict.policies.update({words[0]: json.loads(words[1])}),
+            "REFUSALS": lambda: json.dumps(strict.refusals),
+            "ANSWERS": lambda: json.dumps(aws_front.shown(strict.steering.chosen(zones.get_hosted_zone(*words)))),
             "RACE": lambda: race(*words),
             "FAULT": lambda: fail(front, *words),
         }[order]()

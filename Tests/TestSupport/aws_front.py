@@ -1,5 +1,4 @@
 """What stands between tests and moto: AWS's refusals where moto agrees to everything, and faults on order."""
-import io
 import json
 import re
 import socket
@@ -12,6 +11,7 @@ from urllib.parse import parse_qs
 import aws_edge
 import aws_rds
 import aws_s3
+import flask
 from moto.cloudfront.models import cloudfront_backends
 from moto.core import DEFAULT_ACCOUNT_ID
 from moto.core.authorization import ActionAuthenticatorMixin
@@ -19,7 +19,7 @@ from moto.core.exceptions import ServiceException
 from moto.core.responses import ActionResult
 from moto.core.utils import utcnow
 from moto.route53 import models
-from moto.route53.models import FakeZone, RecordSet, Route53Backend
+from moto.route53.models import FakeZone, RecordSet, Route53Backend, route53_backends
 from moto.route53.responses import Route53
 from moto.sts.responses import TokenResponse
 from werkzeug.exceptions import Forbidden
@@ -51,15 +51,6 @@ class Front:
         if delivered := self.deliver(str(environment.get("HTTP_HOST")).split(":")[0], path):
             start(delivered[0], [])
             return [delivered[1]]
-        # Those who give the orders of a test are not in it.
-        if "Boto3" not in str(environment.get("HTTP_USER_AGENT")) and self.takes(f"region {self.region(environment)}"):
-            return self.hang_up(environment, start)
-        if "Boto3" not in str(environment.get("HTTP_USER_AGENT")):
-            if self.takes("busy"):
-                return self.refuse("Throttling", start)
-            if self.begins_a_search(environment):
-                start("200 OK", [("Content-Type", "application/x-amz-json-1.1")])
-                return [b'{"Parameters": [], "NextToken": "0"}']
         if "/change/" in path and self.takes("NoSuchChange"):
             return self.refuse("NoSuchChange", start)
         if path.endswith("/associate-alias"):
@@ -68,6 +59,9 @@ class Front:
             for code in ("Throttling", "PriorRequestNotComplete", "ServiceUnavailable"):
                 if method == "POST" and self.takes(code):
                     return self.refuse(code, start)
+            if method == "POST" and self.takes("stranded"):
+                start("200 OK", [])
+                return [b"<Response><ChangeInfo><Id>/change/C1</Id><Status>PENDING</Status></ChangeInfo></Response>"]
             if method == "POST" and self.takes("lost"):
                 list(self.application(environment, lambda status, headers, info=None: None))
                 return self.hang_up(environment, start)
@@ -88,21 +82,6 @@ class Front:
         return self.edge.answer(host, path)
 
     @staticmethod
-    def begins_a_search(environment: Environment) -> bool:
-        """In an account with many parameters, the first page of a search is empty."""
-        if environment.get("HTTP_X_AMZ_TARGET") != "AmazonSSM.DescribeParameters":
-            return False
-        body = environment["wsgi.input"].read(int(environment["CONTENT_LENGTH"]))
-        environment["wsgi.input"] = io.BytesIO(body)
-        return "NextToken" not in json.loads(body)
-
-    @staticmethod
-    def region(environment: Environment) -> str:
-        """For which a request is signed."""
-        found = re.search("Credential=[^/]+/[0-9]+/([^/]+)/", str(environment.get("HTTP_AUTHORIZATION")))
-        return found[1] if found else ""
-
-    @staticmethod
     def hang_up(environment: Environment, start: Callable[..., Any]) -> Iterable[bytes]:
         environment["werkzeug.socket"].shutdown(socket.SHUT_RDWR)
         start("200 OK", [])
@@ -117,6 +96,12 @@ class Front:
         if target not in distributions:
             start("404 Not Found", [("Content-Type", "text/xml")])
             return [b"<ErrorResponse><Error><Code>NoSuchDistribution</Code></Error></ErrorResponse>"]
+        consents = [value for zone in route53_backends[DEFAULT_ACCOUNT_ID]["aws"].zones.values() for each in zone.rrsets
+                    if each.type == "TXT" and each.name in (f"_{alias}.", f"_.{alias}.") for value in each.records]
+        if f'"{distributions[target].domain_name}"' not in consents:
+            start("400 Bad Request", [("Content-Type", "text/xml")])
+            words = "<Code>IllegalUpdate</Code><Message>Invalid or missing alias DNS TXT records.</Message>"
+            return [f"<ErrorResponse><Error>{words}</Error></ErrorResponse>".encode()]
         for name, own in settings.items():
             aliases = [each for each in own["Aliases"].get("Items") or [] if each != alias] + ([alias] if name == target else [])
             own["Aliases"] = {"Quantity": len(aliases), "Items": aliases}
@@ -252,6 +237,8 @@ def install() -> None:
                 raise Forbidden("<ErrorResponse><Error><Code>InvalidIdentityToken</Code></Error></ErrorResponse>")
             return
         data = response.data
+        # Moto signs a form as it would write it itself.
+        response.raw_body = response.raw_body or flask.request.environ.get("body")
         # Moto signs the query once more as a body.
         response.data = {} if response.method == "GET" else data
         try:
@@ -279,8 +266,8 @@ def record_set(text: str) -> dict[str, Any]:
     return {"Name": name, "Type": kind, "TTL": int(ttl), "ResourceRecords": values.split("|")}
 
 
-def shown(zone: FakeZone) -> list[str]:
-    return sorted(f"{each.name} {each.type} {answer(each)}" for each in zone.rrsets if not re.fullmatch("NS|SOA", str(each.type)))
+def shown(sets: list[RecordSet]) -> list[str]:
+    return sorted(f"{each.name} {each.type} {answer(each)}" for each in sets if not re.fullmatch("NS|SOA", str(each.type)))
 
 
 def answer(each: RecordSet) -> str:

@@ -95,7 +95,7 @@ class Rules:
         replica.instance_create_time = utcnow()
         if source.region != backend.region_name:
             replica.db_parameter_group_name = None
-        Work.add(replica, "creating", "available")
+        Work.add(replica, "creating", "storage-initialization", "available")
         return replica
 
     @staticmethod
@@ -107,11 +107,16 @@ class Rules:
             source.replicas = [each for each in source.replicas if each.split(":")[-1] != replica.db_instance_identifier]
         instance = Rules.promote(backend, settings)
         instance.source_db_instance_identifier = None
+        if instance.status == "available":
+            Work.add(instance, "backing-up", "backing-up", "available")
         return instance
 
     @staticmethod
     def modify_db_instance(backend: RDSBackend, name: str, settings: dict[str, Any]) -> DBInstance:
         instance = backend.describe_db_instances(name)[0]
+        if instance.status == "backing-up":
+            Work.advance(backend)
+            raise InvalidDBInstanceStateError(name, "stop")
         require_available(instance)
         settings = copy.copy(settings)
         if "new_db_instance_identifier" in settings:
@@ -188,7 +193,14 @@ class Rules:
 
 
 def put_in_state(name: str, region: str, state: str) -> None:
-    Work.add(rds_backends[DEFAULT_ACCOUNT_ID][region].databases[name], state)
+    instance = rds_backends[DEFAULT_ACCOUNT_ID][region].databases[name]
+    Work.queues.pop(instance, None)
+    Work.add(instance, state)
+
+
+def sources() -> dict[str, str | None]:
+    return {name: each.source_db_instance_identifier for backend in rds_backends[DEFAULT_ACCOUNT_ID].values()
+            for name, each in backend.databases.items()}
 
 
 def address(instance: DBInstance) -> str:
