@@ -71,7 +71,14 @@ extension DatabaseDefinition {
             let client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
             let found = await client.finding(at: "databases.\(name)")
             source = [await sourceClient?.finding(at: "databases.\(name).rds.source")].compactMap { $0 }
-            guard hasPlace, found.verdict != .error else { return [found] + source }
+            guard found.verdict != .error else { return [found] + source }
+            guard hasPlace else {
+                let advice = """
+                    databases.\(name) has no dsn_file: an idle replica counts as up to 7 minutes behind, which may hold a failover, and \
+                    planned moves cannot wait for the last write
+                    """
+                return [found, .warning(advice)] + source
+            }
         }
         // The agent's unit may set what this shell does not.
         let unset = [place.variable, server?.source?.variable].compactMap { $0 }.filter { environment[$0] == nil }

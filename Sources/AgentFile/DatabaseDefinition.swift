@@ -32,7 +32,8 @@ package struct DatabaseDefinition: Sendable, Codable {
         DatabaseAction.allCases.filter { action in
             switch action {
             case .promote: true
-            case .fence, .unfence: server != nil
+            case .fence: server != nil || rds != nil && hasPlace
+            case .unfence: server != nil
             case .rejoin: server?.source != nil || rds?.own.source != nil
             case .follow: server?.source != nil
             }

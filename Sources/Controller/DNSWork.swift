@@ -5,6 +5,8 @@ import Ports
 /// Reads and changes the records of one group under a token (safety contract, 3.4).
 struct DNSWork: Sendable {
     private let provider: Result<any DNSProvider, PortError>
+    /// `nil` unless the records are steered.
+    private let steering: (any DNSSteering)?
     private let wanted: [DNSWantedRecord]
     private let task: DNSTask
 
@@ -12,9 +14,12 @@ struct DNSWork: Sendable {
         self.task = task
         wanted = task.group.wantedRecords(whileActive: task.token.region)
         do throws(PortError) {
-            provider = .success(try factory.provider(for: task.group))
+            let (plain, steered) = (
+                try factory.provider(for: task.group), try factory.steering(of: task.group, for: task.application)
+            )
+            (provider, steering) = (.success(plain), steered)
         } catch {
-            provider = .failure(error)
+            (provider, steering) = (.failure(error), nil)
         }
     }
 
@@ -32,6 +37,7 @@ struct DNSWork: Sendable {
     /// How the primary's records stand against what is wanted.
     func sight() async -> DNSSight {
         do throws(PortError) {
+            if let steering { return try await sight(by: steering) }
             switch try await decide(.repair).0 {
             case .alreadyDone: return .asWanted
             case .write(let changes) where changes.allSatisfy(\.isOfTTLOnly): return .otherTTL(changes.map(\.drift))
@@ -42,6 +48,18 @@ struct DNSWork: Sendable {
         } catch {
             return .unseen(error.message)
         }
+    }
+
+    /// Where customers go is known also while the service takes no requests: steered records are there for that time.
+    private func sight(by steering: any DNSSteering) async throws(PortError) -> DNSSight {
+        do throws(PortError) {
+            let defects = try await steering.defects()
+            guard defects.isEmpty else { return .untouchable(defects, mayBeAdopted: true) }
+        } catch {
+            guard error.code == .unavailable else { throw error }
+        }
+        return try await steering.deviation(from: task.token.region).map { .untouchable([$0], mayBeAdopted: false) }
+            ?? .asWanted
     }
 
     /// Writes what is wanted, and looks again.
@@ -75,6 +93,7 @@ struct DNSWork: Sendable {
     ///
     /// - Returns: why it may not be written; empty when it stands.
     func change() async throws(PortError) -> [DNSRefusal] {
+        guard steering == nil else { return [] }
         switch try await decide(.change).0 {
         case .alreadyDone: return []
         case .write(let changes):
@@ -85,12 +104,31 @@ struct DNSWork: Sendable {
     }
 
     /// Whether all records at the primary are as wanted.
-    func isDone() async throws(PortError) -> Bool { try await decide(.change).0 == .alreadyDone }
+    func isDone() async throws(PortError) -> Bool {
+        // Steered records are never changed, and another try waits as long as they need.
+        guard steering == nil else { return false }
+        return try await decide(.change).0 == .alreadyDone
+    }
 
     /// How far the wanted values have come at the authoritative servers.
     func propagation() async throws(PortError) -> DNSPropagation {
         let provider = try provider.get()
         var propagation = DNSPropagation()
+        if let steering, let record = wanted.first?.key {
+            let result: Result<[String], PortError>
+            do throws(PortError) {
+                let region = try await steering.answeredRegion()
+                result = .success([region.map { "for \($0)" } ?? "without steering: adopt the records"])
+            } catch {
+                result = .failure(error)
+            }
+            propagation.note(
+                [DNSServerAnswer(server: "DNS", result: result)],
+                for: record,
+                wanted: ["for \(task.token.region)"]
+            )
+            return propagation
+        }
         for record in wanted {
             let answers = await provider.answers(for: record.key)
             propagation.note(answers, for: record.key, wanted: record.canonicalValues)
@@ -106,6 +144,10 @@ struct DNSWork: Sendable {
     /// - Returns: why it was not adopted; `nil` when it was.
     func adopt(override: String?, isSecondTry: Bool = false) async -> String? {
         do throws(PortError) {
+            if let steering {
+                try await steering.adopt(under: task.token, override: override.flatMap { DNSFingerprint($0) })
+                return nil
+            }
             let (outcome, snapshots) = try await decide(.adopt, override: override.flatMap { DNSFingerprint($0) })
             switch outcome {
             case .alreadyDone: return nil

@@ -47,6 +47,16 @@ package struct SHA256: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
+/// A checksum that some services ask for (RFC 1321). It protects against no one.
+package enum MD5 {
+    /// The 16 bytes; `nil` where the system's OpenSSL does not allow it, as in FIPS mode.
+    package static func digest(of bytes: [UInt8]) -> [UInt8]? {
+        LibCrypto.start()
+        var digest = [UInt8](repeating: 0, count: 16)
+        return EVP_Digest(bytes, bytes.count, &digest, nil, EVP_md5(), nil) == 1 ? digest : nil
+    }
+}
+
 /// Message authentication codes with a shared key (RFC 2104).
 package enum HMAC {
     /// The hash function inside. SHA-1 is here for old TSIG keys only (RFC 8945).

@@ -1,6 +1,7 @@
 import Domain
 import Glibc
 import NIOCore
+import Ports
 
 /// The name servers that this host asks (resolv.conf(5)), to tell people which of them is silent.
 package struct SystemNameServers: Sendable {
@@ -22,7 +23,7 @@ package struct SystemNameServers: Sendable {
             : "the name servers \(silent.dropLast().joined(separator: ", ")) and \(last) in \(file) do not answer"
     }
 
-    private var addresses: [SocketAddress] {
+    fileprivate var addresses: [SocketAddress] {
         guard let opened = fopen(file, "re") else { return [] }
         defer { fclose(opened) }
         var addresses: [SocketAddress] = []
@@ -64,5 +65,30 @@ package struct SystemNameServers: Sendable {
             && send(descriptor, question, question.count, Int32(MSG_DONTWAIT)) == question.count
         if !isSent, descriptor >= 0 { close(descriptor) }
         return isSent ? descriptor : -1
+    }
+}
+
+extension DNSClient {
+    /// The TXT records at a name, as a resolver answers them to everyone.
+    ///
+    /// - Parameters:
+    ///   - name: where they stand.
+    ///   - resolver: the one to ask; `nil` for those of this host, of which the first that answers counts.
+    /// - Returns: the text of each; none where there is no such name.
+    /// - Throws: ``PortError/Code/unavailable`` where no resolver tells.
+    package func texts(at name: DNSName, by resolver: DNSServerAddress? = nil) async throws(PortError) -> [String] {
+        let own = SystemNameServers().addresses.compactMap(\.ipAddress).compactMap {
+            DNSServerAddress($0.contains(":") ? "[\($0)]" : $0)
+        }
+        for server in resolver.map({ [$0] }) ?? own {
+            let result = try await answer(to: DNSQuestion(name: name, type: .txt), at: server, isRecursive: true)
+            guard let message = (try? result.get())?.message, [.noError, .noSuchName].contains(message.responseCode)
+            else { continue }
+            return message.answers.compactMap { record in
+                guard case .text(let strings) = record.data else { return nil }
+                return String(decoding: strings.joined(), as: UTF8.self)
+            }
+        }
+        throw PortError(.unavailable, "no resolver tells the TXT record \(name)")
     }
 }

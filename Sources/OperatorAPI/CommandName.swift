@@ -12,6 +12,7 @@ package enum CommandName: Hashable, Sendable {
     case step(StepID, of: ExecutionID)
     case question(QuestionID)
     case drill(DrillID, of: ApplicationID)
+    case scenario(ScenarioID, of: ApplicationID)
     case group(DNSGroupID, of: ApplicationID)
 
     /// As the operator wrote it.
@@ -26,6 +27,7 @@ package enum CommandName: Hashable, Sendable {
         case .step(let name, _): name.rawValue
         case .question(let name): name.rawValue
         case .drill(let name, _): name.rawValue
+        case .scenario(let name, _): name.rawValue
         case .group(let name, _): name.rawValue
         }
     }
@@ -46,6 +48,7 @@ package enum CommandName: Hashable, Sendable {
         case .step(_, let execution): "\(execution) has no step \(misspelt(among: known))"
         case .question: "there is no open question \(numbered(among: known, listedBy: "holdfast status"))"
         case .drill(_, let application): "\(application) has no drill \(misspelt(among: known))"
+        case .scenario(_, let application): "\(application) has no scenario \(misspelt(among: known))"
         case .group(_, let application): "\(application) has no DNS group \(misspelt(among: known))"
         }
     }

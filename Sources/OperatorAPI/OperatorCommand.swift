@@ -44,6 +44,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case drills
     /// Begins a drill now, whether or not it is due.
     case drill(DrillID, application: ApplicationID, reason: String)
+    /// Runs a scenario that moves nothing, or only shows what it would do.
+    case run(ScenarioID, application: ApplicationID, reason: String, dryRun: Bool)
     case answer(QuestionID, isApproved: Bool, reason: String)
     case move(MoveOrder)
     case freeze(application: ApplicationID?, reason: String, duration: Duration?)
@@ -84,6 +86,8 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
 
         case .applyPlan(_, _, _, let dryRun, _): (changes: !dryRun, names: [])
         case .move(let order): (changes: !order.dryRun, names: order.names)
+        case .run(let scenario, let application, _, let dryRun):
+            (changes: !dryRun, names: [.application(application), .scenario(scenario, of: application)])
 
         case .finishAction, .changeControllers: (changes: true, names: [])
         case .acknowledge(let id), .note(let id, _), .resolve(let id, _), .handOver(let id, _):
@@ -172,6 +176,7 @@ package enum OperatorView: Hashable, Codable, Sendable {
     case executions([ExecutionView])
     case execution(ExecutionView, output: [OutputLine], nextOutput: Int)
     case move(MoveView)
+    case run(RunView)
     case journal([JournalRecord])
     case controllers(ControllersView)
     case objectives([ObjectivesView])
@@ -195,6 +200,7 @@ package enum OperatorView: Hashable, Codable, Sendable {
         case .execution(let view, let output, let next):
             ExecutionProgress(view: view, output: output, nextOutput: next)
         case .move(let view): view
+        case .run(let view): view
         case .journal(let records): records
         case .controllers(let view): view
         case .objectives(let views): views

@@ -13,7 +13,7 @@ final class PlanReader {
     /// The plan; `nil` only where not even a table is there. It is to be used only without findings.
     func plan(_ tree: Tree) -> Plan? {
         remember(tree, at: .root)
-        return Plan.keys.read(PlanPart(tree: tree, path: .root, reader: self))?.withBackupDefaults()
+        return Plan.keys.read(PlanPart(tree: tree, path: .root, reader: self))?.withBackupDefaults().withSteering()
     }
 
     func refuse(_ code: FindingCode, at path: PlanPath, _ place: TextPlace, _ message: String) {

@@ -26,6 +26,33 @@ package protocol DNSProvider: Sendable {
 /// Makes the provider of a plan's DNS group.
 package protocol DNSProviderFactory: Sendable {
     func provider(for group: DNSGroup) throws(PortError) -> any DNSProvider
+
+    /// What looks after the group if its records are steered; `nil` for all others.
+    func steering(of group: DNSGroup, for application: ApplicationID) throws(PortError) -> (any DNSSteering)?
+}
+
+extension DNSProviderFactory {
+    package func steering(of group: DNSGroup, for application: ApplicationID) -> (any DNSSteering)? { nil }
+}
+
+/// Records that no move changes: their name servers follow what the agents of each region say (safety contract, 3.4).
+package protocol DNSSteering: Sendable {
+    /// Makes the records and all that they follow. The token names the active region.
+    ///
+    /// - Parameters:
+    ///   - token: of the committed epoch.
+    ///   - override: the fingerprint of what a person saw and allows to be replaced.
+    /// - Throws: why customers are not steered yet.
+    func adopt(under token: DNSToken, override: DNSFingerprint?) async throws(PortError)
+
+    /// What is no longer as an adoption leaves it, one line each.
+    func defects() async throws(PortError) -> [String]
+
+    /// The region to which customers are led now; `nil` where the records are not steered. It asks only name servers.
+    func answeredRegion() async throws(PortError) -> RegionID?
+
+    /// Why customers are led elsewhere, if that has lasted longer than the name servers need to follow.
+    func deviation(from active: RegionID) async throws(PortError) -> String?
 }
 
 /// The answer of one authoritative server.

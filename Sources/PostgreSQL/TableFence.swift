@@ -55,6 +55,21 @@ package final class TableFence: Sendable {
         try answer(to: Self.order("close(\(holder))"), committing: "local", within: limit)
     }
 
+    /// Where the log of a server ends whose fence is closed, with every commit that it has confirmed; `nil` while writes are permitted.
+    ///
+    /// - Throws: ``PostgresFailure/missesFence`` is true of the error where the fence is not installed.
+    package static func endOfWrites(at place: String, within limit: Duration) throws(PostgresFailure) -> LogPosition? {
+        let connection = try PostgresConnection(place, until: .now + limit)
+        let row = try connection.askPlainly("SELECT holdfast.is_permitted() AS permitted").first
+        guard row?.flag("permitted") == false else { return nil }
+        // Its test write takes all commits to disk that did not wait for that.
+        _ = try ServerState(of: place, writes: true, within: limit)
+        guard case .primary(let primary) = try ReplicationState(of: place, within: limit) else {
+            throw PostgresFailure(.unfit, "it is a replica, and another server takes the writes")
+        }
+        return primary.end
+    }
+
     /// NULL where nothing can be written.
     private static func order(_ call: String) -> String {
         "CASE WHEN current_setting('transaction_read_only')::boolean THEN NULL ELSE holdfast.\(call) END"

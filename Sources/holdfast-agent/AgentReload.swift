@@ -96,7 +96,7 @@ actor AgentReload {
         self.equipment = equipment
         nextLook = .now
         introduce()
-        await parts.agent.adopt(checks: equipment.checks, fences: added)
+        await parts.agent.adopt(checks: equipment.checks.knowing(parts.status), fences: added)
         equipment.reportDefects(to: logger)
         logger.reportDefects(of: added)
         logger.notice("configuration reloaded", metadata: ["new_fences": "\(added.map(\.description.application))"])

@@ -76,7 +76,17 @@ struct FenceCommand: AsyncParsableCommand {
     var stop = false
 
     func run() async throws {
-        try await work.runOnServer { order, environment in
+        try await work.run { definition, origin, directories, environment in
+            if let fence = try RDSFence(
+                of: definition,
+                named: work.database,
+                for: origin,
+                environment: environment,
+                print: StepOutput.say
+            ) {
+                return (fence.isDone, fence.run)
+            }
+            let order = try work.order(definition, origin, directories, environment)
             // A step of a runbook passes it like this.
             let stops = stop || environment["HOLDFAST_STOP"] == "true"
             let fence = DatabaseFence(order, stops: stops)

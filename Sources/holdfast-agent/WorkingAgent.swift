@@ -76,7 +76,7 @@ struct WorkingAgent {
             ports: AgentPorts(
                 time: SystemTime(),
                 link: client,
-                checks: equipment.checks,
+                checks: equipment.checks.knowing(status),
                 fences: fences,
                 hooks: hooks,
                 memory: memory,

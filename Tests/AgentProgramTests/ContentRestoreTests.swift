@@ -110,6 +110,32 @@ struct ContentRestoreTests {
         #expect(try agent.run(services, restore + ["--since", "2h"]).output.contains("::output restored=0\n"))
     }
 
+    @Test func aPublicObjectIsPublicAgainWithItsKeyAndRedirect() throws {
+        try agent.aws.makeBucketWithVersions(name)
+        let own =
+            #""ServerSideEncryption": "aws:kms", "SSEKMSKeyId": "its-own-key", "WebsiteRedirectLocation": "/there""#
+        try call("put_object", #""Key": "logo", "Body": "good", "ACL": "public-read", \#(own)"#)
+        try agent.aws.age(name, minutes: 300)
+        try call("put_object", #""Key": "logo", "Body": "damaged""#)
+        let done = try agent.run(services, restore + ["--since", "2h"])
+        #expect(done.status == 0 && done.output.contains("::output restored=1\n"), "\(done.output)")
+        let found = try call("get_object_acl", #""Key": "logo""#) + call("head_object", #""Key": "logo""#)
+        #expect(["AllUsers", "its-own-key", "/there"].allSatisfy { found.contains($0) }, "\(found)")
+    }
+
+    @Test func anUploadWhoseLastAnswerIsLostCountsAsDone() throws {
+        // Apart from other tests, which the fault would meet too.
+        let own = try AgentOnAWS(try LocalAWS())
+        try own.aws.call("s3", "create_bucket", #"{"Bucket": "locked", "ObjectLockEnabledForBucket": true}"#)
+        try own.aws.disturb("lost CompleteMultipartUpload", 1)
+        let done = try own.run(
+            "services:\n  assets: {s3: {bucket: locked, \(own.access)}}",
+            ["service", "manifest", "assets"]
+        )
+        #expect(done.status == 0, "\(done.output)")
+        #expect(try own.aws.text("locked/.holdfast/manifest").hasPrefix("holdfast manifest"))
+    }
+
     @Test func anUploadThatFailsIsRemoved() throws {
         try agent.aws.makeBucketWithVersions(name)
         try makeObjectOfParts()

@@ -68,9 +68,20 @@ struct ServiceCommandTests {
         #expect(last.status != 0 && last.output.contains("there is no version before 1"), "\(last.output)")
         let chosen = try agent.run(services, rollback, step: "choose", ["HOLDFAST_VERSION": "3"])
         #expect(chosen.output.contains("::output version=3\n"), "\(chosen.output)")
-        // Version 2 is known to be bad. So is version 1, which that step has left.
-        let none = try agent.run(services, rollback, step: "after-that")
-        #expect(none.status != 0 && none.output.contains("deleted or rolled back"), "\(none.output)")
+        // Version 2 is known to be bad. Version 1 was only left for a newer one.
+        let next = try agent.run(services, rollback, step: "after-that")
+        #expect(next.output.contains("::output version=1\n::output left=3\n"), "\(next.output)")
+    }
+
+    @Test(arguments: [("Failed", "cannot run", "3"), ("Inactive", "calls fail until", "2")])
+    func aVersionThatCannotRunIsNamed(state: String, words: String, live: String) throws {
+        try makeFunction()
+        try agent.aws.put(version: 2, of: name, into: state)
+        let services = "services:\n  api: {lambda: {function: \(name), alias: live, \(agent.access)}}"
+        let done = try agent.run(services, ["service", "rollback", "api"], step: "rollback")
+        #expect(done.output.contains(words), "\(done.output)")
+        let alias = try agent.aws.call("lambda", "get_alias", #"{"FunctionName": "\#(name)", "Name": "live"}"#)
+        #expect(alias.contains(#""FunctionVersion": "\#(live)""#), "\(alias)")
     }
 
     /// Makes a distribution, and returns its id.
@@ -93,6 +104,11 @@ struct ServiceCommandTests {
         let services = "services:\n  spare: {cloudfront: {distribution: \(spare), \(agent.access)}}"
         let move = ["service", "move_alias", "spare"]
         let settings = ["HOLDFAST_ALIAS": alias]
+        let refusal = try agent.run(services, move, step: "move", settings)
+        #expect(refusal.status != 0 && refusal.output.contains("DNS TXT"), "\(refusal.output)")
+        let found = try agent.aws.call("cloudfront", "get_distribution", #"{"Id": "\#(spare)"}"#)
+        let own = try #require(found.firstMatch(of: /[a-z0-9]+\.cloudfront\.net/)?.0)
+        _ = try agent.aws.makeZone("example.com", ["_\(alias). TXT 60 \"\(own)\""])
         #expect(try agent.run(services, move + ["--inspect"], step: "move", settings).status == 1)
         // The second is another try, whose first answer was lost.
         for _ in 1...2 {

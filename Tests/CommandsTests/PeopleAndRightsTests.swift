@@ -29,14 +29,11 @@ struct PeopleAndRightsTests {
             "instance: printapp",
             with: "instance: PrintApp"
         )
-        try bench.write(
-            own.replacing("bucket: ", with: "manifest: safe/assets.manifest, bucket: ", maxReplacements: 1),
-            to: "agent.yaml"
-        )
+        try bench.write(own, to: "agent.yaml")
         let run = await bench.run(["plan", "iam", Self.plan, "--agent", bench.path("agent.yaml")])
         let rights = try #require(run.output.split(separator: "agent.yaml needs").last, "\(run.error)")
         #expect(Set(rights.matches(of: /arn:([a-z-]+):/).map(\.1)) == [Substring(partition)])
-        #expect(rights.contains(":db:printapp") && rights.contains(":::safe/assets.manifest"), "\(rights)")
+        #expect(rights.contains(":db:printapp") && rights.contains("-west/assets.manifest"), "\(rights)")
     }
 
     @Test(arguments: [
@@ -63,7 +60,7 @@ struct PeopleAndRightsTests {
         let run = await bench.run(["plan", "iam", Self.plan] + files)
         let lines = run.error.split(separator: "\n")
         #expect(run.code == 0 && lines.count == 1, "\(run.error)")
-        #expect(lines.first?.hasPrefix("warning: \(Self.plan):35:") == true, "\(run.error)")
+        #expect(lines.first?.hasPrefix("warning: \(Self.plan):34:") == true, "\(run.error)")
         let words = #"east.yaml has no service assets, and gets no rights for it; did you mean "asets"?"#
         #expect(run.error.contains(words), "\(run.error)")
     }

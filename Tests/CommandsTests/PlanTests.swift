@@ -11,16 +11,14 @@ struct PlanTests {
     static let examples = URL(filePath: #filePath).appending(path: "../../../deploy/examples").standardized.path
     static let example = "\(examples)/printapp.yaml"
 
-    /// But for what holds of every database on RDS: no step can stop its server.
     @Test func lintWarnsOfNothingInTheExamples() async throws {
-        let unavoidable = ["print-on-demand.yaml": ["[unfenced-move]"]]
         let names = try FileManager.default.contentsOfDirectory(atPath: Self.examples).filter { $0.hasSuffix(".yaml") }
         #expect(names.count > 2)
         for name in names {
             let run = await (try Bench()).run(["plan", "lint", "\(Self.examples)/\(name)"])
             let codes = run.output.split(separator: "\n").filter { $0.contains(" warning: ") }
                 .compactMap { $0.split(separator: " ").last.map { String($0) } }
-            #expect(run.code == 0 && codes == unavoidable[name] ?? [], "\(run.output)\(run.error)")
+            #expect(run.code == 0 && codes.isEmpty, "\(run.output)\(run.error)")
         }
     }
 
@@ -40,6 +38,32 @@ struct PlanTests {
         try golden.check(run.output, against: file)
     }
 
+    @Test func theDocumentHasCommandsAndNeitherPlaceholdersNorKeyFiles() async throws {
+        let run = await (try Bench()).run(["plan", "render", "\(Self.examples)/print-on-demand.yaml"])
+        #expect(!run.output.contains("{{") && !run.output.contains("/etc/holdfast"))
+        try golden.check(run.output, against: "plan-render-aws.md")
+    }
+
+    @Test func aControllerTellsTheVersionAndTheLastDrills() async throws {
+        let text = try String(contentsOfFile: Self.example, encoding: .utf8)
+        let plan = try #require(PlanFile.read(text: text, fileName: "x").plan)
+        let controller = FakeController { command in
+            let view: OperatorView =
+                switch command {
+                case .showPlan: .plan(PlanView(version: 7, source: text, plan: plan))
+                case .drills: .drills(Samples.drills)
+                default: .followUps(Samples.followUps)
+                }
+            return OperatorAnswer(.done, "", body: view)
+        }
+        let bench = try Bench([controller])
+        let same = try await bench.runAsOperator(["plan", "render", Self.example, "--live"])
+        #expect(same.output.contains("- Version: 7\n- Last review: "), "\(same)")
+        try bench.write(text + "owner: Ada\n", to: "plan.yaml")
+        let newer = try await bench.runAsOperator(["plan", "render", bench.path("plan.yaml"), "--live"])
+        #expect(newer.output.contains("Version: not applied; version 7 is in force"), "\(newer)")
+    }
+
     /// What people write may look like markup.
     @Test func theTextOfAPlanStaysTextInItsDocument() async throws {
         let bench = try Bench()
@@ -51,7 +75,7 @@ struct PlanTests {
         let html = await bench.run(["plan", "render", bench.path("plan.yaml"), "--html"])
         #expect(html.output.contains("&lt;b&gt;*a* `b` | [c](d) &amp; &quot;e&quot;&lt;/b&gt;"), "\(html.output)")
         let markdown = await bench.run(["plan", "render", bench.path("plan.yaml")])
-        #expect(markdown.output.contains(#"``text: <b>*a* `b` \| [c](d) & "e"</b> in"#), "\(markdown.output)")
+        #expect(markdown.output.contains(#"\<b\>\*a\* \`b\` \| \[c\](d) \& "e"\</b\> in"#), "\(markdown.output)")
     }
 
     @Test func textsOfSeveralLinesKeepThemInTheDocument() async throws {

@@ -61,6 +61,8 @@ extension LintTests {
     }
 
     static let peopleSamples: [LintSample] = [
+        people("updates_to: [on-call]", "warning silent-channel communications.updates_to"),
+        people("updates: 15m\n  updates_to: [chat]", "error unknown-contact communications.updates_to[0]"),
         people("escalation: [{to: on-call, after: 15m}]", "warning nobody-told communications"),
         people("escalation: [{to: jim, after: 15m}]", "error unknown-contact communications.escalation[0].to"),
         people(
@@ -172,7 +174,7 @@ extension LintTests {
         LintSample(
             "communications:",
             "  idle: {failover: false, runbook: [{id: a, uses: hook, with: {region: west, hook: h}}]}\ncommunications:",
-            "warning never-starts scenarios.idle"
+            "note never-starts scenarios.idle"
         ),
         LintSample(
             "uses: webhook, with: {url: \"https://alerts.example.net/x\"}",

@@ -61,4 +61,50 @@ import Testing
         let findings = reading.locate(Lint.findings(in: plan))
         #expect(findings.allSatisfy { $0.finding.severity == .note }, "\(findings.map(\.description))")
     }
+
+    private static func messages(_ replacements: [String: String]) throws -> String {
+        let text = replacements.reduce(SamplePlan.text) { $0.replacing($1.key, with: $1.value) }
+        let reading = PlanFile.read(text: text, fileName: "x")
+        let plan = try #require(reading.plan, "\(reading.findings)")
+        return Lint.findings(in: plan).map { "\($0.severity): \($0.message)" }.joined(separator: "\n")
+    }
+
+    @Test(arguments: [("3m", true), ("1h", false)])
+    func peopleAreLeftTimeToAnswer(rto: String, isHasty: Bool) throws {
+        let found = try Self.messages([
+            "mode: automatic": "mode: approval", "hook: warm}": "hook: warm}, timeout: 10s",
+            "regions:": "objectives: {rto: \(rto)}\ndetection: {lease: {handover: 10s}}\nregions:",
+        ])
+        #expect(found.contains("that leaves people") && found.contains("people have only") == isHasty, "\(found)")
+    }
+
+    @Test(arguments: [("continue", false), ("stop", true)])
+    func whatComesAfterARecoveryIsNoPartOfIt(policy: String, isLate: Bool) throws {
+        let step =
+            "      - {id: all, uses: hook, with: {region: west, hook: all}, needs: dns, timeout: 2h, on_failure: \(policy)}"
+        let found = try Self.messages([
+            "communications:": "\(step)\ncommunications:", "regions:": "objectives: {rto: 1h}\nregions:",
+        ])
+        #expect(found.contains("longer than the RTO") == isLate, "\(found)")
+    }
+
+    @Test(arguments: [("{{steps.back.outputs.left}}", false), ("41", true)])
+    func aDrilledRollbackHasToRollForwardAgain(version: String, isLasting: Bool) throws {
+        let drill = """
+              test:
+                runbook:
+                  - {id: back, uses: service.rollback, with: {region: east, service: api}, outputs: [left]}
+                  - {id: on, uses: service.rollback, with: {region: east, service: api, version: "\(version)"}, needs: back}
+            drills: {try: {scenario: test, every: 30d}}
+            communications:
+            """
+        #expect(try Self.messages(["communications:": drill]).contains("nothing undoes that") == isLasting)
+    }
+
+    @Test func recordsAreSteeredOnlyInRegionsOfAWS() throws {
+        let steered = ["rfc2136": "route53", "server: ns.example.net, ": "", "key_file: /etc/key": "steered: true"]
+        #expect(try Self.messages(steered).contains("error: agents tell CloudWatch"))
+        let found = try Self.messages(steered.merging(["east:": "us-east-1:", "west:": "eu-west-1:"]) { $1 })
+        #expect(!found.contains("error:") && found.contains("write timeout: 5m"), "\(found)")
+    }
 }

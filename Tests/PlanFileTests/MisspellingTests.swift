@@ -60,7 +60,7 @@ struct MisspellingTests {
         (
             "uses: hook, with: {region: \"{{target}}\", hook: warm}",
             "uses: postgres.promote, with: {region: \"{{target}}\", database: main}",
-            "on RDS, which refuses that step, the agents need a fence of kind: postgres"
+            "add a scenario switchover that begins with postgres.fence of the source"
         ),
         (
             "application: shop", "application: shop\nobjectives:\n  rto:30m\n  rpo:5m",

@@ -247,4 +247,21 @@ import Testing
         try TableFenceSetup(at: server.place()).remove()
         try server.execute("INSERT INTO orders VALUES (1)")
     }
+
+    /// What `postgres.fence` tells of an instance of RDS.
+    @Test func theEndOfWritesIsToldOnlyBehindAClosedFence() async throws {
+        let (server, fence) = try guarded()
+        func end() throws -> LogPosition? {
+            try TableFence.endOfWrites(at: server.place(user: "agent"), within: .seconds(60))
+        }
+        #expect(await fence.open(until: clock.instant + .seconds(600)))
+        #expect(try end() == nil)
+        try server.execute("SET synchronous_commit = off; INSERT INTO orders VALUES (1)")
+        let connection = try PostgresConnection(server.place(), until: .now + .seconds(60))
+        let written = try #require(
+            try connection.ask("SELECT pg_current_wal_insert_lsn() AS lsn").first?.position("lsn")
+        )
+        await fence.close()
+        #expect(try #require(try end()) >= written)
+    }
 }

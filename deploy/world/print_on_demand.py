@@ -1,59 +1,82 @@
-"""The print-on-demand application on AWS, with the plan and the agents' files of deploy/examples, and five things that go wrong with it."""
+"""The print-on-demand application on AWS, with the plan and the agents' files of deploy/examples."""
 
 import json
 import re
 import threading
 import time
+from dataclasses import dataclass
 from pathlib import Path
 
-from world import nameserver
-from world.answer import expect
+from world import aws_account
+from world.answer import DONE, expect
 from world.aws import AWS, ROOT
+from world.aws_account import BUCKETS, INSTANCES, STATIC, api
 from world.cluster import PLAN
 from world.network import inside
 from world.plans import changed
-from world.programs import DEADLINE, Failure, run
-from world.regions import EAST, NAME, PRIMARY, SERVING, WEST, WITNESS, Region
+from world.postgres import Postgres
+from world.programs import DEADLINE, Failure
+from world.rds import RDS
+from world.regions import APPLICATION, EAST, NAME, ORDER_PORT, SERVING, WEST, WITNESS, Region
 from world.world import World
 
 EXAMPLES = ROOT / "deploy/examples"
-STATIC = f"static.{NAME}"
-#: What AWS calls its regions is what the plan calls them.
-BUCKETS = {EAST.name: "printapp-assets", WEST.name: "printapp-assets-west"}
-INSTANCES = {EAST.name: "printapp-db", WEST.name: "printapp-db-replica"}
-KEYS = ["app.css", *(f"{number}.css" for number in range(50)), "déjà vu & 100%.css"]
-TEMPLATE = "Resources: {Alarms: {Type: 'AWS::SNS::Topic'}}\n"
+WRITES = ("SELECT holdfast.is_permitted() AND NOT pg_is_in_recovery()", "t")
+#: The application's scripts: each leaves a line, and the smoke tests ask for a page.
+NPM = """#!/bin/sh
+echo "${AWS_REGION:+$AWS_REGION }$*" | sed 's,--prefix [^ ]* ,,' >>"$(dirname "$0")/npm.runs"
+case $* in *test:smoke*) for url; do :; done; exec curl -fsS --noproxy '*' --max-time 10 "$url/api/health" ;; esac
+"""
 
 
-def begin(world: World) -> AWS:
-    """Everything, until all is well in the east."""
+@dataclass
+class Shop:
+    """All that stories need besides the world."""
+
+    aws: AWS
+    postgres: Postgres
+    directory: Path
+
+    @property
+    def scripts(self) -> list[str]:
+        """Those of the application that have run."""
+        return (self.directory / "npm.runs").read_text().splitlines()
+
+
+def begin(world: World) -> Shop:
+    """Everything, until all is well in the east. From then on AWS throttles, and answers late."""
     world.build()
-    aws = AWS(world.directory)
-    world.cluster.environment = {"AWS_SHARED_CREDENTIALS_FILE": str(aws.credentials), "AWS_EC2_METADATA_DISABLED": "true"}
-    stack(aws, world.directory)
+    aws, cluster = AWS(world.directory), world.cluster
+    (world.directory / "npm").write_text(NPM)
+    (world.directory / "npm").chmod(0o755)
+    cluster.environment = {"AWS_SHARED_CREDENTIALS_FILE": str(aws.credentials), "AWS_EC2_METADATA_DISABLED": "true"}
+    distributions = aws_account.fill(aws, world.directory)
+    postgres = Postgres(world, question=WRITES)
+    RDS(aws, postgres).start()
     for region in SERVING:
-        functions(aws, region)
-        objects(aws, region, world.directory)
-        world.cluster.assets[region.name] = f"{aws.endpoint}/origin/{BUCKETS[region.name]}"
-    databases(aws)
-    distributions = [distribute(aws, [STATIC]), distribute(aws, [])]
-    addresses = {NAME: EAST, STATIC: WITNESS} | {api(region): region for region in SERVING}
-    zone = aws.order("ZONE", NAME, "public", *(f"{name}. A 2 {region.address}" for name, region in addresses.items()))
-    threading.Thread(target=serve_zone, args=[aws, zone, world.directory], daemon=True).start()
+        cluster.assets[region.name] = f"{aws.endpoint}/origin/{BUCKETS[region.name]}"
+        cluster.equipment[region.name] = agents_file(aws, region, postgres, world.directory, distributions)
+        # The first agent guards the shop's port, and the second the database.
+        cluster.fences[region.agents[1]] = {"kind": "postgres", "dsn_file": postgres.databases(region)["main"]["dsn_file"], "fence_timeout": "1s"}
+    cluster.guarded_ports, cluster.servers = [ORDER_PORT], {}
+    cluster.make_files({})
+    by_hand(world, EAST, "fence", "install", APPLICATION, agent=1)
+    world.start_programs()
     for region in SERVING:
-        world.cluster.equipment[region.name] = agents_file(aws, region, world.directory, distributions)
-    world.start_cluster()
-    world.apply_plan(plan(aws))
-    allow_what_the_plan_needs(world, aws)
+        by_hand(world, region, "service", "manifest", "assets")
+    allow_what_the_plan_needs(world, aws, cluster.plan_file(text := plan(aws, distributions)))
+    world.apply_plan(text)
     world.watch_until_ready()
+    for fault in "throttled", "late":
+        aws.order("FAULT", fault, "1000000")
     threading.Thread(target=approve_all, args=[world], daemon=True).start()
-    return aws
+    return Shop(aws, postgres, world.directory)
 
 
 # The files of deploy/examples, in this world
 
-def plan(aws: AWS) -> str:
-    """With times that programs keep on a busy machine, no one to be told, and no drills between the stories."""
+def plan(aws: AWS, distributions: list[str]) -> str:
+    """With times that programs keep on a busy machine, no one to be told, and drills that only people start."""
     text = (EXAMPLES / "print-on-demand.yaml").read_text()
     detection = PLAN[PLAN.index("detection:"):PLAN.index("\nchecks:")]
     place = f'endpoint: "{aws.endpoint}", '
@@ -69,218 +92,48 @@ def plan(aws: AWS) -> str:
         "keep: 7d": "keep: 2d",
         "for: 10m": "for: 15s",
         "    down_after: 1\n": "    down_after: 1\n    every: 2s\n",
+        "  daily-state:": f"  steering: {{uses: route53.steering, with: {{{place[:-2]}}}, every: 2s}}\n  daily-state:",
+        "distribution: EDFDVBD6EXAMPLE": f"{place}distribution: {distributions[0]}",
+        "distribution: E2QWRUHAPOMQZL": f"{place}distribution: {distributions[1]}",
+        "stay: 1h": "stay: 1s",
     }.items():
         text = changed(text, old, new)
     for old, new in {
         f"https://{STATIC}": f"http://{STATIC}:5000", f"https://{NAME}": f"http://{NAME}", "for: 1m": "for: 4s",
-        "every: 30s, timeout: 15s": "every: 2s, timeout: 15s", "every: 10s, timeout: 5s": "every: 1s, timeout: 5s",
+        "every: 30s, timeout: 15s": "every: 2s, timeout: 15s", "every: 10s": "every: 1s", "backoff: 30s": "backoff: 2s",
     }.items():
         text = text.replace(old, new)
-    return text[:text.index("drills:")] + "communications: {channels: {incidents: {uses: log}}}\n"
+    # None is due by itself.
+    text = re.sub(r"(?m)^(  [\w-]+: \{scenario: .*)\}$", r"\1, blocked: [2020-01-01..2099-01-01]}", text)
+    return text[:text.index("communications:")] + "communications: {post_mortem: 3d, channels: {incidents: {uses: log}}}\n"
 
 
-def agents_file(aws: AWS, region: Region, directory: Path, distributions: list[str]) -> str:
-    """But for the fence, which is the world's: there is no database behind moto's instances."""
+def agents_file(aws: AWS, region: Region, postgres: Postgres, directory: Path, distributions: list[str]) -> str:
+    """But for the fence: here the two agents of a region have different ones."""
     text = (EXAMPLES / f"print-on-demand/{region.name}.yaml").read_text()
     text = text[text.index("databases:"):]
-    (directory / "main.dsn").write_text("host=none\n")
     for old, new in {
-        "/etc/holdfast": str(directory), "/srv/infrastructure": str(directory / "infrastructure"), "origin/main": "main",
-        "EDFDVBD6EXAMPLE": distributions[0], "E2QWRUHAPOMQZL": distributions[1],
+        "/etc/holdfast/main.dsn": postgres.databases(region)["main"]["dsn_file"], "/srv/infrastructure": str(directory / "infrastructure"),
+        "origin/main": "main", "EDFDVBD6EXAMPLE": distributions[0], "E2QWRUHAPOMQZL": distributions[1],
+        "npm": str(directory / "npm"), "/srv/printapp": str(directory),
     }.items():
         text = text.replace(old, new)
     text = re.sub("(parameter_store|lambda|s3|cloudfront|cloudformation|rds|source): {", rf'\1: {{endpoint: "{aws.endpoint}", ', text)
-    return changed(text, "    rds:\n", f'    rds:\n      endpoint: "{aws.endpoint}"\n')
+    return str(changed(text, "    rds:\n", f'    rds:\n      endpoint: "{aws.endpoint}"\n'))
 
 
-def allow_what_the_plan_needs(world: World, aws: AWS) -> None:
-    """From now on agents and controllers have the rights that `holdfast plan iam` prints, and no others."""
-    files = [world.directory / f"{agent}.yaml" for region in SERVING for agent in region.agents]
-    options = [option for file in files for option in ("--agent", str(file))]
-    printed = world.cluster.tool.run("plan", "iam", str(world.directory / "plan.yaml"), *options, "--output", "json")
-    actions = {action for one in json.loads(printed) for part in one["policy"]["Statement"] for action in part["Action"]}
-    aws.order("ALLOW", json.dumps(sorted(actions)))
+def allow_what_the_plan_needs(world: World, aws: AWS, file: Path) -> None:
+    """From now on each region has the rights that `holdfast plan iam` prints for it, and no others."""
+    options = [option for region in SERVING for option in ("--agent", str(world.directory / f"{region.agents[0]}.yaml"))]
+    printed = json.loads(world.cluster.tool.run("plan", "iam", str(file), *options, "--output", "json"))
+    for region, one in zip((WITNESS, *SERVING), printed, strict=True):
+        aws.order("POLICY", region.address, json.dumps(one["policy"]))
 
 
-# What there is on AWS
-
-def functions(aws: AWS, region: Region) -> None:
-    """The alias of the first leads to its second version, which makes errors in the east."""
-    if region is EAST:
-        aws.call("iam", "create_role", RoleName="function", AssumeRolePolicyDocument="{}")
-    service = f"lambda@{region.name}"
-    for name in ("printapp-api", "printapp-worker"):
-        aws.call(
-            service, "create_function", FunctionName=name, Runtime="python3.11", Handler="main.run",
-            Role="arn:aws:iam::123456789012:role/function", Code={"ZipFile": "UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="},
-            Environment={"Variables": {"MODE": "live"}})
-    for number in range(2):
-        aws.call(service, "update_function_configuration", FunctionName="printapp-api", Description=f"release {number}")
-        aws.call(service, "publish_version", FunctionName="printapp-api")
-    aws.call(service, "create_alias", FunctionName="printapp-api", Name="live", FunctionVersion="2")
-    aws.call(f"logs@{region.name}", "create_log_group", logGroupName="/aws/lambda/printapp-api")
-
-
-def objects(aws: AWS, region: Region, directory: Path) -> None:
-    """They are older than the moment to which they are restored. Each bucket is copied to the other one."""
-    bucket = BUCKETS[region.name]
-    aws.order("KEEP", bucket)
-    file = directory / "asset"
-    file.write_text("body {}")
-    for key in KEYS:
-        aws.order("PUT", f"{bucket}/assets/{key}", "180", str(file))
-    rule = {"ID": "all", "Status": "Enabled", "Prefix": "", "Destination": {"Bucket": "arn:aws:s3:::printapp-copies"}}
-    if region is EAST:
-        aws.order("KEEP", "printapp-copies")
-    aws.call("s3", "put_bucket_replication", Bucket=bucket, ReplicationConfiguration={
-        "Role": "arn:aws:iam::123456789012:role/function", "Rules": [rule]})
-
-
-def databases(aws: AWS) -> None:
-    """The replica is a minute behind at most."""
-    aws.call(
-        "rds", "create_db_instance", DBInstanceIdentifier="printapp-db", DBInstanceClass="db.t3.micro", Engine="postgres",
-        AllocatedStorage=20, MasterUsername="owner", MasterUserPassword="not-a-secret", BackupRetentionPeriod=7,
-        Tags=[{"Key": "copied-to", "Value": WEST.name}])
-    aws.call(
-        f"rds@{WEST.name}", "create_db_instance_read_replica", DBInstanceIdentifier="printapp-db-replica",
-        SourceDBInstanceIdentifier=f"arn:aws:rds:{EAST.name}:123456789012:db:printapp-db")
-    for region in SERVING:
-        host = "printapp-db.example.com"
-        aws.call(f"ssm@{region.name}", "put_parameter", Name="/printapp/prod/db-host", Value=host, Type="String")
-    threading.Thread(target=measure_lag, args=[aws], daemon=True).start()
-
-
-def measure_lag(aws: AWS) -> None:
-    """What RDS tells CloudWatch."""
-    while True:
-        for region in SERVING:
-            measure(aws, region, "AWS/RDS/ReplicaLag", 1, 1, DBInstanceIdentifier=INSTANCES[region.name])
-        time.sleep(20)
-
-
-def measure(aws: AWS, region: Region, metric: str, value: float, minutes: int, **dimensions: str) -> None:
-    """The figure of a minute so long ago."""
-    names = [{"Name": name, "Value": text} for name, text in dimensions.items()]
-    data = {"MetricName": metric.split("/")[-1], "Value": value, "Timestamp": int(time.time()) - minutes * 60, "Dimensions": names}
-    aws.call(f"cloudwatch@{region.name}", "put_metric_data", Namespace=metric.rpartition("/")[0], MetricData=[data])
-
-
-def distribute(aws: AWS, names: list[str]) -> str:
-    origin = {"Id": "assets", "DomainName": f"{BUCKETS[EAST.name]}.s3.amazonaws.com", "OriginPath": "/assets",
-              "S3OriginConfig": {"OriginAccessIdentity": ""}}
-    behaviour = {"TargetOriginId": "assets", "ViewerProtocolPolicy": "allow-all", "MinTTL": 60,
-                 "ForwardedValues": {"QueryString": False, "Cookies": {"Forward": "none"}}}
-    made = aws.call("cloudfront", "create_distribution", DistributionConfig={
-        "CallerReference": f"{names}", "Comment": "", "Enabled": True, "Origins": {"Quantity": 1, "Items": [origin]},
-        "Aliases": {"Quantity": len(names), "Items": names}, "DefaultCacheBehavior": behaviour})
-    return str(made["Distribution"]["Id"])
-
-
-def stack(aws: AWS, directory: Path) -> None:
-    """The infrastructure is as its template in git says."""
-    repository = directory / "infrastructure"
-    run("git", "init", "--quiet", "--initial-branch", "main", repository)
-    (repository / "printapp.yaml").write_text(TEMPLATE)
-    run("git", "-C", repository, "add", ".")
-    run("git", "-C", repository, "-c", "user.name=ada", "-c", "user.email=ada@example.com", "commit", "--quiet", "-m", "First")
-    for region in SERVING:
-        aws.call(f"cloudformation@{region.name}", "create_stack", StackName="printapp", TemplateBody=TEMPLATE)
-
-
-def api(region: Region) -> str:
-    """The name that stands for API Gateway's."""
-    return f"api-{region.name}.{NAME}"
-
-
-def serve_zone(aws: AWS, zone: str, directory: Path) -> None:
-    """What Route 53's name servers do: BIND says what the zone has."""
-    told: list[str] = []
-    while True:
-        records = json.loads(aws.order("RECORDS", zone))
-        if records != told:
-            names = {line.split()[0] for line in [*told, *records]}
-            lines = [f"update delete {name} {kind}" for name in names for kind in ("A", "TXT")]
-            sets = [line.split(" ", 3) for line in records]
-            addresses = {name: (ttl, values) for name, kind, ttl, values in sets if kind == "A"}
-            for name, kind, ttl, values in sets:
-                if ttl == "alias":
-                    ttl, values = addresses[values.split()[0]]
-                lines += [f"update add {name} {ttl} {kind} {value}" for value in values.split("|")]
-            run("nsupdate", "-k", directory / nameserver.KEY_FILE, input="\n".join([f"server {PRIMARY}", *lines, "send", ""]))
-            told = records
-        time.sleep(0.1)
-
-
-# What goes wrong, and what comes of it
-
-def a_bad_release_is_rolled_back(world: World, aws: AWS) -> None:
-    since = time.time()
-    measure(aws, EAST, "AWS/Lambda/Errors", 50, 4, FunctionName="printapp-api")
-    expect_repair(world, "application-failure", since)
-    measure(aws, EAST, "AWS/Lambda/Errors", 0, 2, FunctionName="printapp-api")
-    version = aws.call("lambda", "get_alias", FunctionName="printapp-api", Name="live")["FunctionVersion"]
-    expect(version == "1", f"the alias leads to the version before, and no further: {version}")
-    world.wait_until_well(EAST)
-
-
-def lost_objects_come_back(world: World, aws: AWS) -> None:
-    since = time.time()
-    aws.order("DELETE", f"{BUCKETS[EAST.name]}/assets/")
-    expect_repair(world, "content-failure", since)
-    expect(all(aws.order("TEXT", f"{BUCKETS[EAST.name]}/assets/{key}") == "body {}" for key in KEYS), "all objects are back")
-    world.wait_until_well(EAST)
-    again = by_hand(world, EAST, "service", "restore", "assets", "--since", "2h")
-    expect("restored 0 objects" in again, f"a second run finds nothing to do: {again}")
-
-
-def what_is_delivered_wrongly_is_fetched_again(world: World, aws: AWS) -> None:
-    since = time.time()
-    aws.order("FAULT", f"spoilt {distribution(aws)}", "1")
-    aws.call("cloudfront", "create_invalidation", DistributionId=distribution(aws), InvalidationBatch={
-        "Paths": {"Quantity": 1, "Items": ["/*"]}, "CallerReference": "the copy has become too old"})
-    expect_repair(world, "delivery-failure", since)
-    world.wait_until_well(EAST)
-
-
-def a_spare_distribution_takes_the_name_over(world: World, aws: AWS) -> None:
-    since, broken = time.time(), distribution(aws)
-    aws.order("FAULT", f"broken {broken}", "1000000")
-    expect_repair(world, "delivery-loss", since)
-    expect(distribution(aws) != broken, f"{STATIC} leads to the other distribution")
-    world.wait_until_well(EAST)
-
-
-def the_replica_takes_over_for_a_lost_database(world: World, aws: AWS) -> None:
-    since = time.time()
-    aws.order("STATE", INSTANCES[EAST.name], EAST.name, "failed")
-    world.expect_move(WEST, since)
-    expect_connected(aws, WEST)
-    # As the guide says, once the old region is well again.
-    aws.order("STATE", INSTANCES[EAST.name], EAST.name, "available")
-    told = by_hand(world, EAST, "database", "rejoin", "main")
-    expect("printapp-db follows printapp-db-replica" in told, f"the old region has a replica: {told}")
-    world.wait_until_well(WEST)
-    world.wait_until_movable()
-
-
-def a_lost_region_is_left(world: World, aws: AWS) -> None:
-    """No service of AWS answers there either."""
-    since = time.time()
-    aws.order("FAULT", f"region {WEST.name}", "1000000")
-    world.cluster.kill_region(WEST)
-    world.expect_move(EAST, since)
-    expect_connected(aws, EAST)
-
-
-STORIES = [
-    a_bad_release_is_rolled_back, lost_objects_come_back, what_is_delivered_wrongly_is_fetched_again,
-    a_spare_distribution_takes_the_name_over, the_replica_takes_over_for_a_lost_database, a_lost_region_is_left,
-]
-
+# What people do, and what must come of it
 
 def approve_all(world: World) -> None:
-    """A person who agrees to what scenarios ask, also a second time when the controller has died before a move was agreed on."""
+    """A person who agrees to what scenarios ask."""
     while True:
         for one in world.journal.all("question.asked", lambda fields: "scenario" in fields["subject"]):
             if not world.journal.all("question.answered", lambda fields, one=one: fields["question"] == one["id"]):
@@ -288,22 +141,46 @@ def approve_all(world: World) -> None:
         time.sleep(0.2)
 
 
-def expect_repair(world: World, scenario: str, since: float) -> None:
-    """The scenario runs once, and succeeds."""
-    started = world.record("execution.started", since=since, matches=lambda fields: fields["scenario"] == scenario)
-    ended = world.record("execution.ended", since=since, matches=lambda fields: fields["execution"] == started["id"])
-    expect(ended["outcome"] == "succeeded", f"{scenario} repairs it: {ended}")
+def by_hand(world: World, region: Region, *words: str, agent: int = 0) -> str:
+    """What an administrator does on the host of an agent there."""
+    environment = [f"{name}={value}" for name, value in world.cluster.environment.items()]
+    command = [str(world.cluster.binaries / "holdfast-agent"), *words, "--config", str(world.directory / f"{region.agents[agent]}.yaml")]
+    return str(inside(region, "timeout", str(DEADLINE), "env", *environment, *command))
 
 
-def expect_connected(aws: AWS, region: Region) -> None:
-    """The application there uses the database there, which is an instance of its own, and was started again for that."""
+def expect_runbook(world: World, scenario: str, since: float, is_disturbed: bool = True) -> None:
+    """The scenario runs once, and succeeds, though the agent dies that has got its first step."""
+    # The steps before the fence of a planned move are an execution of their own.
+    started = world.record("execution.started", 2 * DEADLINE, since, lambda one: one["scenario"] == scenario and "preparing" not in one)
+    if is_disturbed:
+        step = world.record("execution.stepStarted", matches=lambda fields: fields["execution"] == started["id"] and "agent" in fields)
+        world.cluster.units.kill(step["agent"])
+        world.cluster.start_agent(step["agent"])
+    ended = world.record("execution.ended", 2 * DEADLINE, since, lambda fields: fields["execution"] == started["id"])
+    expect(ended["outcome"] == "succeeded", f"{scenario} succeeds: {ended}")
+
+
+def expect_served(world: World, shop: Shop, region: Region) -> None:
+    """The application was deployed there, and uses the database there, which is an instance of its own. Customers get there."""
+    aws = shop.aws
     instance = aws.call(f"rds@{region.name}", "describe_db_instances", DBInstanceIdentifier=INSTANCES[region.name])["DBInstances"][0]
     expect("ReadReplicaSourceDBInstanceIdentifier" not in instance, f"{INSTANCES[region.name]} is no replica any more")
+    expect(instance["MultiAZ"], "it has a standby in another zone")
     host = aws.call(f"ssm@{region.name}", "get_parameter", Name="/printapp/prod/db-host")["Parameter"]["Value"]
     expect(host == instance["Endpoint"]["Address"], f"the parameter has its address, not {host}")
-    settings = aws.call(f"lambda@{region.name}", "get_function_configuration", FunctionName="printapp-worker")
-    variables = settings["Environment"]["Variables"]
-    expect(variables["MODE"] == "live" and len(variables) == 2, f"there is one variable more, and the others stay: {variables}")
+    wanted = {f"{region.name} run deploy:prod", f"{region.name} run restart:prod", f"run test:smoke -- --url http://{region.address}"}
+    expect(wanted <= set(shop.scripts), f"the application's scripts have run: {shop.scripts}")
+    world.wait_for_orders(region)
+    expect(world.token().endswith(f"region={region.name}"), f"the name leads to {region.name}")
+
+
+def expect_nothing_refused(shop: Shop) -> None:
+    refusals = json.loads(shop.aws.order("REFUSALS"))
+    expect(not refusals, f"every request is as AWS's models and the printed policies allow it: {sorted(set(refusals))}")
+
+
+def version(shop: Shop, function: str, region: Region = EAST) -> str:
+    return str(shop.aws.call(f"lambda@{region.name}", "get_alias", FunctionName=function, Name="live")["FunctionVersion"])
 
 
 def distribution(aws: AWS) -> str:
@@ -315,8 +192,5 @@ def distribution(aws: AWS) -> str:
     raise Failure(f"{STATIC} leads to no distribution")
 
 
-def by_hand(world: World, region: Region, *words: str) -> str:
-    """What an administrator does on the host of an agent there."""
-    environment = [f"{name}={value}" for name, value in world.cluster.environment.items()]
-    command = [str(world.cluster.binaries / "holdfast-agent"), *words, "--config", str(world.directory / f"{region.agents[0]}.yaml")]
-    return str(inside(region, "timeout", str(DEADLINE), "env", *environment, *command))
+def order(world: World, *words: str) -> None:
+    world.order(*words).must_be(DONE)

@@ -53,6 +53,9 @@ class World:
 
     def start_cluster(self, hooks=None):
         self.cluster.make_files(hooks or {})
+        self.start_programs()
+
+    def start_programs(self):
         self.start_controllers()
         for region in REGIONS:
             self.cluster.start_region(region)

@@ -30,6 +30,8 @@ package struct CloudFrontDistribution: Hashable, Sendable {
         package var isDeployed: Bool
         /// The names that it answers to besides its own.
         package var aliases: [String]
+        /// Its own name, such as `d111111abcdef8.cloudfront.net`.
+        package var name: String
     }
 
     /// Reads the answer to ``reading``.
@@ -42,7 +44,8 @@ package struct CloudFrontDistribution: Hashable, Sendable {
         return State(
             isEnabled: settings["Enabled"]?.lowercased() == "true",
             isDeployed: node["Status"]?.lowercased() == "deployed",
-            aliases: settings.first("Aliases")?.first("Items")?.texts("CNAME") ?? []
+            aliases: settings.first("Aliases")?.first("Items")?.texts("CNAME") ?? [],
+            name: node["DomainName"] ?? ""
         )
     }
 

@@ -32,16 +32,25 @@ package struct LambdaFunction: Hashable, Sendable {
         /// Whether its last change has been carried out: `InProgress`, `Successful` or `Failed`.
         package var lastUpdate: String?
         package var lastUpdateReason: String?
+        /// Whether it can run: `Active`, `Pending`, `Inactive` or `Failed`.
+        package var state: String?
+        package var stateReason: String?
 
         private enum CodingKeys: String, CodingKey {
             case environment = "Environment"
             case revision = "RevisionId"
             case lastUpdate = "LastUpdateStatus"
             case lastUpdateReason = "LastUpdateStatusReason"
+            case state = "State"
+            case stateReason = "StateReason"
         }
     }
 
     package var readingSettings: AWSRequest { request(.get, "/configuration") }
+
+    package func readingSettings(ofVersion version: String) -> AWSRequest {
+        request(.get, "/configuration", query: [AWSRequest.Pair("Qualifier", version)])
+    }
 
     /// Replaces all of its environment variables, if nothing has changed since these settings.
     package func setting(_ variables: [String: String], since settings: Settings) -> AWSRequest {

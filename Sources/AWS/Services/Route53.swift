@@ -73,15 +73,7 @@ package struct Route53: Hashable, Sendable {
             old.map { "<Change><Action>DELETE</Action>\($0.xml)</Change>" }
             + new.map { "<Change><Action>CREATE</Action>\($0.xml)</Change>" }
         let batch = "<ChangeBatch><Changes>\(changes.joined())</Changes></ChangeBatch>"
-        let name = "ChangeResourceRecordSetsRequest"
-        let space = "https://route53.amazonaws.com/doc/2013-04-01/"
-        return AWSRequest(
-            .post,
-            origin: origin,
-            path: "/2013-04-01/hostedzone/\(zone)/rrset/",
-            headers: [AWSRequest.Pair("content-type", "text/xml")],
-            body: Array("<\(name) xmlns=\"\(space)\">\(batch)</\(name)>".utf8)
-        )
+        return post("/hostedzone/\(zone)/rrset/", "ChangeResourceRecordSetsRequest", batch)
     }
 
     // MARK: Changes
@@ -103,7 +95,17 @@ package struct Route53: Hashable, Sendable {
         return Change(id: String(id), isInSync: info["Status"] == "INSYNC")
     }
 
-    private func request(_ path: String, _ query: [(String, String)] = []) -> AWSRequest {
+    func post(_ path: String, _ name: String, _ content: String) -> AWSRequest {
+        AWSRequest(
+            .post,
+            origin: origin,
+            path: "/2013-04-01\(path)",
+            headers: [AWSRequest.Pair("content-type", "text/xml")],
+            body: Array("<\(name) xmlns=\"https://route53.amazonaws.com/doc/2013-04-01/\">\(content)</\(name)>".utf8)
+        )
+    }
+
+    func request(_ path: String, _ query: [(String, String)] = []) -> AWSRequest {
         AWSRequest(origin: origin, path: "/2013-04-01\(path)", query: query.map { AWSRequest.Pair($0, $1) })
     }
 }
@@ -119,8 +121,22 @@ package struct RecordSet: Hashable, Sendable {
     package var alias: Alias?
     /// The rules by which the service chooses this one of several sets, such as `Weight 10`; empty for a plain set.
     package private(set) var routing: [String] = []
+    /// `nil` unless it is one of a pair of failover records.
+    package var failover: Failover?
     /// As the service wrote it. It deletes a set only by all of its settings.
     private var source: String?
+
+    /// Route 53 answers with the secondary set only while that one is healthy and the primary one is not.
+    package struct Failover: Hashable, Sendable {
+        package var name: String
+        package var isPrimary: Bool
+        /// The id of its health check.
+        package var healthCheck: String
+
+        package init(named name: String, isPrimary: Bool, healthCheck: String) {
+            (self.name, self.isPrimary, self.healthCheck) = (name, isPrimary, healthCheck)
+        }
+    }
 
     /// The other name of AWS whose answers count.
     package struct Alias: Hashable, Sendable {
@@ -169,6 +185,9 @@ package struct RecordSet: Hashable, Sendable {
         values = node.all("ResourceRecords").flatMap { $0.all("ResourceRecord") }.compactMap { $0["Value"] }
         let plain = ["Name", "Type", "TTL", "ResourceRecords"] + (alias == nil ? [] : ["AliasTarget"])
         routing = node.children.filter { !plain.contains($0.name) }.map(\.description)
+        if let role = node["Failover"], let name = node["SetIdentifier"], let check = node["HealthCheckId"] {
+            failover = Failover(named: name, isPrimary: role == "PRIMARY", healthCheck: check)
+        }
         source = node.xml
     }
 
@@ -176,8 +195,14 @@ package struct RecordSet: Hashable, Sendable {
         if let source { return source }
         let records = values.map { "<ResourceRecord><Value>\(XMLNode.escape($0))</Value></ResourceRecord>" }.joined()
         let content = alias?.xml ?? "<TTL>\(ttl ?? 0)</TTL><ResourceRecords>\(records)</ResourceRecords>"
-        return
-            "<ResourceRecordSet><Name>\(XMLNode.escape(name))</Name><Type>\(type)</Type>\(content)</ResourceRecordSet>"
+        // The service wants them in this order.
+        let parts = [
+            "<Name>\(XMLNode.escape(name))</Name><Type>\(type)</Type>",
+            failover.map { "<SetIdentifier>\(XMLNode.escape($0.name))</SetIdentifier>" },
+            failover.map { "<Failover>\($0.isPrimary ? "PRIMARY" : "SECONDARY")</Failover>" }, content,
+            failover.map { "<HealthCheckId>\(XMLNode.escape($0.healthCheck))</HealthCheckId>" },
+        ]
+        return "<ResourceRecordSet>\(parts.compactMap(\.self).joined())</ResourceRecordSet>"
     }
 }
 

@@ -1,3 +1,5 @@
+import HTTP
+
 /// A bucket in S3, or in a store with the same API (Amazon S3 API Reference, 2006-03-01).
 package struct S3Bucket: Hashable, Sendable {
     package let name: String
@@ -81,9 +83,9 @@ package struct S3Bucket: Hashable, Sendable {
     }
 
     /// Makes an earlier version the newest one, with its headers and tags. S3 allows this up to 5 GB.
-    package func copying(_ version: S3VersionPage.Version) -> AWSRequest {
+    package func copying(_ version: S3VersionPage.Version, with headers: [AWSRequest.Pair] = []) -> AWSRequest {
         var copy = request(objectPath(version.key), method: .put)
-        copy.headers.append(source(version))
+        copy.headers += [source(version)] + headers
         copy.headers.append(AWSRequest.Pair("x-amz-storage-class", version.classOfCopy))
         return copy
     }
@@ -95,6 +97,35 @@ package struct S3Bucket: Hashable, Sendable {
 
     package func readingTags(of version: S3VersionPage.Version) -> AWSRequest {
         request(objectPath(version.key), [("versionId", version.id), ("tagging", "")])
+    }
+
+    /// Asks who may read a version, apart from the bucket's policy.
+    package func readingACL(of version: S3VersionPage.Version) -> AWSRequest {
+        request(objectPath(version.key), [("versionId", version.id), ("acl", "")])
+    }
+
+    /// The headers that give a copy the same ACL, from the answer to ``readingACL(of:)``. There are none for an object that only its owner
+    /// has: a bucket without ACLs would refuse them.
+    package static func grants(in answer: [UInt8]) -> [AWSRequest.Pair] {
+        guard let policy = XMLNode(answer) else { return [] }
+        var grantees: [String: [String]] = [:]
+        for grant in policy.first("AccessControlList")?.all("Grant") ?? [] {
+            guard let grantee = grant.first("Grantee"), let permission = grant["Permission"],
+                let name = grantee["URI"].map({ "uri=\"\($0)\"" }) ?? grantee["ID"].map({ "id=\"\($0)\"" })
+            else { continue }
+            grantees[permission.lowercased().replacing("_", with: "-"), default: []].append(name)
+        }
+        guard grantees != ["full-control": ["id=\"\(policy.first("Owner")?["ID"] ?? "")\""]] else { return [] }
+        return grantees.sorted { $0.key < $1.key }.map {
+            AWSRequest.Pair("x-amz-grant-\($0.key)", $0.value.joined(separator: ", "))
+        }
+    }
+
+    /// What no copy takes over by itself, from the answer to ``describing(_:)``: a key of its own, and a redirect.
+    package static func ownHeaders(in description: WebAnswer) -> [AWSRequest.Pair] {
+        let (encryption, key) = ("x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id")
+        let names = ["x-amz-website-redirect-location"] + (description.header(key) == nil ? [] : [encryption, key])
+        return names.compactMap { name in description.header(name).map { AWSRequest.Pair(name, $0) } }
     }
 
     /// The header that names what is copied.

@@ -1,3 +1,4 @@
+import Cryptography
 import HTTP
 
 /// An object that arrives in parts, and is there when it is completed (Amazon S3 User Guide, "Multipart upload").
@@ -36,7 +37,12 @@ package struct S3Upload: Hashable, Sendable {
     ///   - part: its number, from 1 to 10,000.
     /// - Returns: the request, whose answer has the part's tag in the header `ETag`.
     package func sending(_ bytes: [UInt8], as part: Int) -> AWSRequest {
-        bucket.request(bucket.objectPath(key), place(of: part), method: .put, body: bytes)
+        var request = bucket.request(bucket.objectPath(key), place(of: part), method: .put, body: bytes)
+        // A bucket with Object Lock takes nothing without it.
+        if let sum = MD5.digest(of: bytes) {
+            request.headers.append(AWSRequest.Pair("content-md5", Base64.encode(sum)))
+        }
+        return request
     }
 
     /// Takes a part from a version of an object.

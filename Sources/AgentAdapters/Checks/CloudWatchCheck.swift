@@ -1,9 +1,11 @@
 import AWS
 import CloudServices
+import DNS
 import Domain
 import Host
+import NIOPosix
 
-// The checks `cloudwatch.…` and `cloudfront`. What AWS does not tell is no sign of a failure.
+// The checks `cloudwatch.…`, `cloudfront` and `route53.steering`. What AWS does not tell is no sign of a failure.
 extension LocalCheckRunner {
     typealias Judgement = (outcome: Observation.Outcome, summary: String)
 
@@ -70,7 +72,44 @@ extension LocalCheckRunner {
             if let alias = check.text("alias"), !state.aliases.contains(alias) {
                 return (.failed, "the distribution \(id) does not answer to \(alias)")
             }
+            if let alias = check.text("spare_for"), !state.aliases.contains(alias) {
+                return await Self.lookForConsent(to: state.name, takingOver: alias, within: check.timeout / 4)
+            }
             return (.passed, "the distribution \(id) is \(state.isDeployed ? "deployed" : "being changed")")
+        }
+    }
+
+    /// AWS moves a name only to the distribution that a TXT record names: `_www.example.com`, for a zone's own name `_.example.com`.
+    private static func lookForConsent(to spare: String, takingOver alias: String, within limit: Duration) async
+        -> Judgement
+    {
+        let names = alias.hasPrefix("*.") ? ["_\(alias.dropFirst())"] : ["_\(alias)", "_.\(alias)"]
+        let client = DNSClient(eventLoops: MultiThreadedEventLoopGroup.singleton, time: SystemTime(), timeout: limit)
+        for name in names.compactMap({ DNSName($0) }) {
+            guard let texts = try? await client.texts(at: name) else {
+                return (.notRun, "no resolver tells the TXT record \(name)")
+            }
+            if texts.map(HostName.canonical).contains(HostName.canonical(spare)) {
+                return (.passed, "\(spare) can take \(alias) over")
+            }
+        }
+        return (.failed, "AWS would not move \(alias) to it: add the TXT record \(names[0]) with the text \(spare)")
+    }
+
+    /// Tells CloudWatch whether the region is active, as `/active` does. Steered records follow that.
+    func publishActivity(_ check: AssignedCheck) async -> Observation {
+        guard let isActive = status?.isActive(check.application) else {
+            return Observation(outcome: .passed, summary: "left to the agents that have a fence", took: .zero)
+        }
+        return await ask("CloudWatch", by: "monitoring", check) { region, ask throws(AWSFailure) in
+            let activity = RegionActivity(of: check.application, in: region, endpoint: check.text("endpoint"))
+            do throws(AWSFailure) {
+                _ = try await ask(activity.publishing(isActive)) { activity.refusal(status: $0, $1) }
+            } catch {
+                // That it cannot tell is what this check is about: the region is no target then.
+                return (.failed, "Route 53 would not follow a move: \(error.message)")
+            }
+            return (.passed, "told CloudWatch that the region is \(isActive ? "active" : "not active")")
         }
     }
 

@@ -15,6 +15,8 @@ package struct LocalCheckRunner: CheckRunner {
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     let serials = KnownSerials()
+    let zones = KnownZones()
+    private(set) var status: StatusServer?
 
     /// - Parameters:
     ///   - hooks: those that agent.yaml defines; a check can run no others.
@@ -43,6 +45,13 @@ package struct LocalCheckRunner: CheckRunner {
         probe = NetworkWebProbe(over: web)
     }
 
+    /// The same for a running agent, of which some checks tell others how it stands.
+    package func knowing(_ status: StatusServer) -> LocalCheckRunner {
+        var runner = self
+        runner.status = status
+        return runner
+    }
+
     package func run(_ check: AssignedCheck) async -> Observation {
         switch check.uses.kind {
         case .http: await askWeb(check)
@@ -50,7 +59,7 @@ package struct LocalCheckRunner: CheckRunner {
         case .dns: await askNameServer(check)
         case .hook: await runHook(check)
         case .postgres: await lookAtServer(check)
-        case .postgresReplication: await lookAtReplication(check)
+        case .postgresReplication: await addingZones(to: await lookAtReplication(check), check)
         case .backup: await lookAtBackups(check)
         case .cloudWatchAlarm: await lookAtAlarm(check)
         case .cloudWatchMetric: await lookAtMetric(check)
@@ -60,6 +69,7 @@ package struct LocalCheckRunner: CheckRunner {
         case .bucket: await lookAtBucket(check)
         case .parameter: await lookAtParameter(check)
         case .cloudFormation: await compareStack(check)
+        case .steering: await publishActivity(check)
         case nil: .notRun("this agent does not know the check \(check.uses): update the agent")
         }
     }

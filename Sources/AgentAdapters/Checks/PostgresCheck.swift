@@ -100,7 +100,9 @@ extension LocalCheckRunner {
         let complaints =
             [standby.hindrance, stop?.cause ?? standby.complaintOfSource].compactMap { $0 }
             + standby.slots.compactMap(\.complaintOfStandby)
-            + (standby.mayBePromoted ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
+            // RDS promotes by its own rights.
+            + (standby.mayBePromoted || databases.instance(check) != nil
+                ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
         let warning = isOld || standby.receiver == nil || !complaints.isEmpty ? "warning: " : ""
         return Observation(
             outcome: isTooOld ? .failed : .passed,

@@ -4,8 +4,9 @@ import CloudServices
 import Databases
 import Domain
 import Host
+import Synchronization
 
-// The checks `postgres` and `postgres.replication` of an instance of Amazon RDS that agents cannot log in to.
+// The checks `postgres` and `postgres.replication` of an instance of Amazon RDS, by what AWS says of it.
 extension LocalCheckRunner {
     /// By what RDS says of it. What RDS does not tell is no sign of a failure.
     func lookAtInstance(_ client: RDSClient, _ check: AssignedCheck) async -> Observation {
@@ -64,5 +65,34 @@ extension LocalCheckRunner {
         }
     }
 
+    /// With a warning where `multi_az` asks for a standby in another zone that the instance does not have: RDS may have been too busy for
+    /// that at its promotion.
+    func addingZones(to seen: Observation, _ check: AssignedCheck) async -> Observation {
+        guard seen.outcome == .passed, let rds = databases.instance(check), rds.own.isMultiAZ == true else {
+            return seen
+        }
+        let client = RDSClient(rds.own.instance, at: rds.shared, over: web, within: (check.timeout - seen.took) / 2)
+        let place = "--db-instance-identifier \(rds.own.instance) --region \(rds.shared.regionCode)"
+        guard await zones.isInOne(place, asking: client) else { return seen }
+        return seen.warning(
+            "it has no standby in another zone: aws rds modify-db-instance \(place) --multi-az --apply-immediately"
+        )
+    }
+
     private static let minute = Duration.seconds(60)
+}
+
+/// Which instances take writes in one zone only, as RDS has told in the last minutes.
+final class KnownZones: Sendable {
+    private let known = Mutex<[String: (isInOne: Bool, until: Instant)]>([:])
+
+    fileprivate func isInOne(_ instance: String, asking client: RDSClient) async -> Bool {
+        let (now, before) = (SystemTime().instant, known.withLock { $0[instance] })
+        if let before, now < before.until { return before.isInOne }
+        let state = try? await client.state()
+        let isInOne =
+            state.map { $0.source == nil && !$0.isMultiAZ && $0.status == "available" } ?? before?.isInOne ?? false
+        known.withLock { $0[instance] = (isInOne, now + .seconds(300)) }
+        return isInOne
+    }
 }

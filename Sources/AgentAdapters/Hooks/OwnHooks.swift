@@ -137,7 +137,10 @@ extension DatabaseDefinition {
         if let client = sourceClient, let defect = await OwnHooks.defect(of: client, named: name) {
             defects[DatabaseAction.rejoin.hook(for: name)] = defect
         }
-        if await lacksRightToPromote(of: name, in: environment) {
+        if rds != nil, hasPlace, let text = try? place.connectionString(of: name, in: environment) {
+            defects[DatabaseAction.fence.hook(for: name)] = await RDSFence.defect(at: text)
+        }
+        if rds == nil, await lacksRightToPromote(of: name, in: environment) {
             defects[DatabaseAction.promote.hook(for: name)] = ReplicationState.Standby.missingRight
         }
         return defects

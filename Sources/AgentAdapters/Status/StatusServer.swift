@@ -25,6 +25,11 @@ package final class StatusServer: StatusBoard {
 
     package func show(_ supplies: [Supply]) { page.withLock { $0.supplies = supplies } }
 
+    /// What `/active` answers now; `nil` where this agent does not guard the application.
+    func isActive(_ application: ApplicationID) -> Bool? {
+        page.withLock { $0.status?.guardians.first { $0.application == application } }?.isActive(at: clock.instant)
+    }
+
     /// Serves until the task is cancelled.
     ///
     /// - Parameters:

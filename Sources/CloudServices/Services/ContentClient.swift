@@ -27,22 +27,25 @@ package struct ContentClient: Sendable {
     /// - Parameters:
     ///   - request: the request, not signed yet.
     ///   - longest: how long the answer may be.
+    ///   - limit: how long S3 may take for it.
     /// - Returns: the answer.
     /// - Throws: why there is none.
-    package func ask(_ request: AWSRequest, longest: Int = 1 << 20) async throws(AWSFailure) -> WebAnswer {
+    package func ask(_ request: AWSRequest, longest: Int = 1 << 20, within limit: Duration = .seconds(60))
+        async throws(AWSFailure) -> WebAnswer
+    {
         await turns.take()
         defer { turns.giveBack() }
         let clock = SystemTime()
         let end = clock.instant + Self.patience
         while true {
-            let attempt = clock.instant + Self.longestAnswer * 3
+            let attempt = clock.instant + limit * 3
             let last = min(deadline ?? attempt, attempt)
             guard clock.instant < last else { throw AWSFailure("there was no time for all of it", isOurs: true) }
             do throws(AWSFailure) {
                 return try await client.answer(
                     to: request,
                     longest: longest,
-                    within: Self.longestAnswer,
+                    within: limit,
                     until: last,
                     refusal: refusal
                 )
@@ -54,11 +57,32 @@ package struct ContentClient: Sendable {
 
     /// Sends a request that S3 begins to answer before it is done: what fails on its way has status 200 all the same, and may succeed
     /// when it is asked for again.
-    func askWithPatience(_ request: AWSRequest) async throws(AWSFailure) -> [UInt8] {
-        var answer = try await ask(request).body
-        for _ in 1..<Self.mostTries where S3VersionPage.isError(answer) { answer = try await ask(request).body }
+    func askWithPatience(_ request: AWSRequest, about bytes: Int64) async throws(AWSFailure) -> [UInt8] {
+        let limit = min(.seconds(60 + bytes / Self.leastBytesPerSecond), Self.longestWork)
+        var answer = try await ask(request, within: limit).body
+        for _ in 1..<Self.mostTries where S3VersionPage.isError(answer) {
+            answer = try await ask(request, within: limit).body
+        }
         guard !S3VersionPage.isError(answer) else { throw AWSFailure(status: 200, answer, region: nil, from: bucket) }
         return answer
+    }
+
+    /// Makes an object of its parts. Where the first answer is lost, S3 no longer knows the upload: then the object itself tells.
+    ///
+    /// - Parameters:
+    ///   - upload: has all its parts.
+    ///   - tags: theirs, in their order.
+    ///   - bytes: of all of them together.
+    ///   - start: when the upload began, which becomes the time of the object.
+    /// - Throws: why the object is not there.
+    func complete(_ upload: S3Upload, of tags: [String], bytes: Int64, since start: Timestamp) async throws(AWSFailure)
+    {
+        do throws(AWSFailure) { _ = try await askWithPatience(upload.completing(tags), about: bytes) } catch {
+            guard error.code == "NoSuchUpload",
+                let newest = try await page(of: upload.key, from: nil).get()?.versions.first, newest.key == upload.key,
+                newest.bytes == bytes, newest.hasParts, start - newest.modified < Self.mostSkew
+            else { throw error }
+        }
     }
 
     /// Asks whether the bucket is there. This and the next one have no patience.
@@ -133,8 +157,11 @@ package struct ContentClient: Sendable {
 
     static let mostAtOnce = 64
     private static let mostTries = 4
-    /// Copying 5 GB takes a while.
-    private static let longestAnswer = Duration.seconds(60)
+    /// S3 copies many times as much.
+    private static let leastBytesPerSecond: Int64 = 5 << 20
+    private static let longestWork = Duration.seconds(1800)
+    /// S3 refuses requests whose time is farther from its own.
+    private static let mostSkew = Duration.seconds(900)
     private static let patience = Duration.seconds(120)
     /// 1000 keys, each of 1 KiB in the form `%XY`, with their versions.
     private static let longestPage = 8 << 20

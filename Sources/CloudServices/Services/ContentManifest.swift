@@ -1,5 +1,6 @@
 import AWS
 import Domain
+import Host
 import Ports
 
 /// A list of what a bucket had at one time. It is an object itself: a line for each object, in the order of their keys.
@@ -33,22 +34,25 @@ package struct ContentManifest: Sendable {
     /// - Returns: how many objects there are.
     /// - Throws: why it is not written.
     func write(_ content: ContentClient) async throws(AWSFailure) -> Int {
+        let start = SystemTime().wall
         let beginning = try await client.ask(S3Upload.beginning(key, in: client.bucket)).body
         guard let upload = S3Upload(of: key, in: client.bucket, beginning) else {
             throw AWSFailure("the answer names no upload")
         }
         do throws(AWSFailure) {
             var (text, tags, count) = (Array("\(Self.head)\n".utf8), [String](), 0)
+            var sent = 0
             try await content.forEachObject { object throws(AWSFailure) in
                 guard !isSelf(object.key, in: content) else { return }
                 count += 1
                 text += Entry(object).line.utf8
                 guard text.count >= Self.piece else { return }
                 tags.append(try await send(text, as: tags.count + 1, of: upload))
+                sent += text.count
                 text.removeAll(keepingCapacity: true)
             }
             if !text.isEmpty { tags.append(try await send(text, as: tags.count + 1, of: upload)) }
-            _ = try await client.askWithPatience(upload.completing(tags))
+            try await client.complete(upload, of: tags, bytes: Int64(sent + text.count), since: start)
             return count
         } catch {
             _ = try? await client.ask(upload.aborting)
@@ -190,7 +194,7 @@ struct ManifestWriting: ServiceWork {
 package struct ContentComparison: Sendable {
     /// Objects of the manifest.
     package private(set) var objects = 0
-    /// Objects that are not there any more.
+    /// Objects that are not there any more, or lie in an archive from which customers get nothing.
     package private(set) var missing = 0
     /// Objects that are empty now, or have an older content.
     package private(set) var damaged = 0
@@ -222,7 +226,7 @@ package struct ContentComparison: Sendable {
 
     private mutating func count(_ entry: ContentManifest.Entry, as object: S3VersionPage.Version?) {
         objects += 1
-        guard let object else {
+        guard let object, !object.isInGlacier else {
             missing += 1
             return remember(entry)
         }

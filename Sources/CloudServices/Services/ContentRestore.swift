@@ -9,6 +9,7 @@ struct ContentRestore: ServiceWork {
     private let client: ContentClient
     private let order: ServiceOrder
     private let manifest: ContentManifest
+    private let acls: ObjectACLs
     /// When the objects were right; `nil` where the manifest says which were.
     private let moment: Timestamp?
 
@@ -17,6 +18,7 @@ struct ContentRestore: ServiceWork {
         self.client = client
         self.manifest = manifest
         self.order = order
+        acls = ObjectACLs(print: order.print)
         moment = order.settings["since"] == "manifest" ? nil : try order.moment
     }
 
@@ -170,7 +172,7 @@ struct ContentRestore: ServiceWork {
             switch loss.remedy {
             case .undelete(let deletions):
                 for deletion in deletions { _ = try await client.ask(client.bucket.deleting(deletion)) }
-            case .copy(let version): try await ObjectCopy(version: version, client: client).run()
+            case .copy(let version): try await ObjectCopy(version: version, client: client, acls: acls).run()
             case .nothing: throw AWSFailure("the bucket has no such version any more")
             }
             return nil
@@ -191,85 +193,4 @@ extension ServiceOrder {
             throw PortError(.rejected, "since: \(text) is neither; \(remedy)")
         }
     }
-}
-
-/// Makes an earlier version of an object the newest one again, with its headers, tags and storage class.
-struct ObjectCopy {
-    let version: S3VersionPage.Version
-    let client: ContentClient
-
-    /// What was uploaded in parts is copied in the same parts. So S3 gives it the same tag, by which others see that it is the same, and
-    /// it may have more than 5 GB.
-    func run() async throws(AWSFailure) {
-        let bucket = client.bucket
-        guard version.hasParts else {
-            _ = try await client.askWithPatience(bucket.copying(version))
-            return
-        }
-        let tags = try await client.ask(bucket.readingTags(of: version)).body
-        let description = try await client.ask(bucket.describing(version))
-        guard let headers = S3Upload.headers(of: version, description, tags: tags),
-            let first = description.header("content-length").flatMap({ Int64($0) })
-        else { throw AWSFailure("S3 does not describe version \(version.id)") }
-        let beginning = try await client.ask(S3Upload.beginning(version.key, in: bucket, headers)).body
-        guard let upload = S3Upload(of: version.key, in: bucket, beginning) else {
-            throw AWSFailure("the answer names no upload")
-        }
-        do throws(AWSFailure) {
-            let tags = try await copy(to: upload, by: max(first, version.bytes / Self.mostParts + 1))
-            _ = try await client.askWithPatience(upload.completing(tags))
-        } catch {
-            // What is left of it would cost money.
-            _ = try? await client.ask(upload.aborting)
-            throw error
-        }
-    }
-
-    /// - Parameters:
-    ///   - upload: takes the parts.
-    ///   - size: of each part but the last, in bytes.
-    /// - Returns: the tags of the parts.
-    /// - Throws: why a part is missing.
-    private func copy(to upload: S3Upload, by size: Int64) async throws(AWSFailure) -> [String] {
-        guard version.bytes > size else { return [try await copy(nil, as: 1, of: upload)] }
-        let starts = Array(stride(from: 0, to: version.bytes, by: Int(size)))
-        return try await withTaskGroup(of: Result<(Int, String), AWSFailure>.self) { group in
-            var tags = [String](repeating: "", count: starts.count)
-            func take(_ result: Result<(Int, String), AWSFailure>?) throws(AWSFailure) {
-                if let (index, tag) = try result?.get() { tags[index] = tag }
-            }
-            do throws(AWSFailure) {
-                for (index, start) in starts.enumerated() {
-                    if index >= ContentClient.mostAtOnce { try take(await group.next()) }
-                    group.addTask {
-                        do throws(AWSFailure) {
-                            let range = start..<min(start + size, version.bytes)
-                            let part = try await copy(range, as: index + 1, of: upload)
-                            return .success((index, part))
-                        } catch {
-                            return .failure(error)
-                        }
-                    }
-                }
-                while let result = await group.next() { try take(result) }
-                return Result<[String], AWSFailure>.success(tags)
-            } catch {
-                group.cancelAll()
-                return .failure(error)
-            }
-        }.get()
-    }
-
-    private func copy(
-        _ range: Range<Int64>?,
-        as part: Int,
-        of upload: S3Upload
-    ) async throws(AWSFailure) -> String {
-        let answer = try await client.askWithPatience(upload.copying(version, range, as: part))
-        guard let tag = S3Upload.tag(ofCopy: answer) else { throw AWSFailure("the answer has no tag of part \(part)") }
-        return tag
-    }
-
-    /// S3 takes no more for one object.
-    private static let mostParts: Int64 = 10_000
 }

@@ -117,11 +117,15 @@ struct FunctionRollback: ServiceWork {
             } else {
                 version = try await previous(of: present)
             }
+            try await requireThatItRuns(version)
             var change = present
             change.version = version
+            // The version that a drill leaves when it rolls forward again is not bad.
+            let isForward = Int(version) ?? 0 > Int(present.version) ?? .max
             // An alias's description has room for 256 characters.
-            let bad = ([present.version] + rolledBack(present)).filter { $0 != version }.prefix(12)
-            change.description = "\(mark)from version \(bad.joined(separator: ", "))"
+            let bad = (isForward ? [] : [present.version]) + rolledBack(present)
+            change.description =
+                "\(mark)from version \(bad.filter { $0 != version }.prefix(12).joined(separator: ", "))"
             // All calls go to that one version.
             change.routing = LambdaFunction.Alias.Routing()
             do throws(AWSFailure) {
@@ -147,13 +151,30 @@ struct FunctionRollback: ServiceWork {
     }
 
     func rehearse() async throws(PortError) {
-        do throws(AWSFailure) { _ = try await previous(of: try await look()) } catch {
+        do throws(AWSFailure) { try await requireThatItRuns(try await previous(of: try await look())) } catch {
             throw PortError(error, about: "\(function.name):\(alias)")
         }
     }
 
     private func look() async throws(AWSFailure) -> LambdaFunction.Alias {
         try LambdaFunction.read(try await client.ask(function.reading(alias: alias), refusal: refusal))
+    }
+
+    /// Where Lambda does not tell, the rollback goes on: it is more urgent.
+    private func requireThatItRuns(_ version: String) async throws(AWSFailure) {
+        let request = function.readingSettings(ofVersion: version)
+        guard let answer = try? await client.ask(request, within: .seconds(15), refusal: refusal),
+            let settings: LambdaFunction.Settings = try? LambdaFunction.read(answer)
+        else { return }
+        if settings.state == "Failed" {
+            let reason = settings.stateReason ?? "no reason given"
+            throw AWSFailure("version \(version) cannot run (\(reason)): name another version")
+        }
+        if let state = settings.state, state != "Active" {
+            order.print(
+                "version \(version) is \(state): calls fail until Lambda has started it, which may take minutes"
+            )
+        }
     }
 
     /// The newest version that is older than the present one, and was not rolled back itself.
@@ -192,6 +213,9 @@ struct FunctionRollback: ServiceWork {
 
     private func tell(_ alias: LambdaFunction.Alias) {
         order.print("::output version=\(alias.version)")
+        if let left = rolledBack(alias).first, Int(left) ?? .max > Int(alias.version) ?? 0 {
+            order.print("::output left=\(left)")
+        }
         order.print("::output summary=\(function.name):\(self.alias) is version \(alias.version)")
     }
 

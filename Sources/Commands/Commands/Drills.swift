@@ -103,7 +103,11 @@ private struct DrillRunCommand: RunnableCommand {
 /// Drills as lines.
 private enum DrillText {
     static func lines(_ drills: [DrillView], _ times: TimeText) -> [StyledText] {
-        drills.isEmpty ? [StyledText("no plan has drills", .faint)] : table(drills, times).lines()
+        guard !drills.isEmpty else { return [StyledText("no plan has drills", .faint)] }
+        let changes = drills.flatMap { drill in
+            (drill.changes ?? []).map { StyledText("\(drill.drill): \($0)", .faint) }
+        }
+        return table(drills, times).lines() + changes
     }
 
     static func overdue(_ drills: [DrillView], _ times: TimeText) -> [StyledText] {

@@ -77,7 +77,8 @@ struct PlannedMessage: Encodable {
             timed.append((.zero, PlannedMessage(after: "at once", to: everyone, text: "a page")))
             if let pause = communications.updates {
                 let text = "how it stands, until it is over"
-                timed.append((pause, PlannedMessage(after: "every \(pause.text)", to: everyone, text: text)))
+                let readers = communications.updatesTo?.map(\.rawValue).joined(separator: ", ") ?? everyone
+                timed.append((pause, PlannedMessage(after: "every \(pause.text)", to: readers, text: text)))
             }
         }
         for step in communications.escalation {
@@ -100,7 +101,8 @@ struct PlannedMessage: Encodable {
                 .replacing("{{downtime}}", with: "the time that it took")
             return PlannedMessage(after: "at the end", to: "customers, by \(announcement.channel)", text: text)
         }
-        let end = staff.isEmpty ? [] : [PlannedMessage(after: "at the end", to: everyone, text: "that it is over")]
+        let last = communications.postMortem == nil ? "that it is over" : "that it is over, with a summary"
+        let end = staff.isEmpty ? [] : [PlannedMessage(after: "at the end", to: everyone, text: last)]
         let order = timed.enumerated().sorted { ($0.element.0, $0.offset) < ($1.element.0, $1.offset) }
         return order.map(\.element.1) + ends + end
     }

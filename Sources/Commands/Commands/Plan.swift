@@ -386,10 +386,10 @@ extension CollectionDifference.Change {
 private struct PlanRenderCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "render",
-        abstract: "Prints a plan as a document for people: objectives, checks, each scenario with its steps.",
+        abstract: "Prints a plan as a document to act by: each scenario with its commands and steps.",
         discussion: """
-            For auditors, for colleagues, and for the wall. It needs no controller. The document is Markdown, or with \
-            --html one page that needs no other file:
+            For who is on call, for auditors, and for the wall. It needs no controller, but for --live. The document is \
+            Markdown, or with --html one page that needs no other file:
 
             holdfast plan render shop.yaml --html > shop.html
             """
@@ -397,6 +397,8 @@ private struct PlanRenderCommand: RunnableCommand {
 
     @Argument(help: "The plan's file (YAML).") var file: String
     @Flag(help: "Write HTML.") var html = false
+    @Flag(help: "Ask a controller for the version, the last review and the last drills.") var live = false
+    @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
@@ -405,7 +407,27 @@ private struct PlanRenderCommand: RunnableCommand {
             throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
         }
         let source = file.split(separator: "/").last.map(String.init) ?? file
-        let document = PlanDocument(plan: plan, source: source, warnings: findings.warnings).document
+        var record: PlanDocument.Record?
+        if live {
+            let (cluster, name) = (try connection.cluster(in: environment), plan.application)
+            let applied = try await cluster.ask(.plan(of: name))
+            let reviews = try await cluster.ask(.followUps(includeDone: false)).reviews
+            let drills = try await cluster.ask(.drills).filter { $0.application == name }
+            record = PlanDocument.Record(
+                applied: applied,
+                review: reviews.first { $0.application == name },
+                drills: drills
+            )
+        }
+        let risks =
+            findings.warnings + Lint.findings(in: plan).filter { $0.severity == .note && $0.code == .primaryInRegion }
+        let document = PlanDocument(
+            plan: plan,
+            source: source,
+            risks: risks,
+            date: environment.times.now,
+            record: record
+        ).document
         let text = html ? document.html : document.markdown
         switch output.output {
         case .text: environment.terminal.write(text)

@@ -1,25 +1,62 @@
 import Domain
+import OperatorAPI
 import Runbook
 
-/// A plan as the document that people read, sign and file.
+/// A plan as the document that people act by, sign and file. What they need at night comes first.
 struct PlanDocument {
+    /// What only a controller knows of a plan.
+    struct Record {
+        var applied: PlanView
+        var review: FollowUpsView.Review?
+        var drills: [DrillView]
+    }
+
     let plan: Plan
     /// The file that the plan was read from.
     let source: String
     /// What the plan's author accepts.
-    let warnings: [Finding]
+    let risks: [Finding]
+    let date: Timestamp
+    /// `nil` where no controller was asked.
+    let record: Record?
 
     var document: Document {
-        Document(
-            title: "Disaster recovery plan of \(plan.application)",
-            blocks: opening + objectives + regions + checks + backups + scenarios + communication + tests + risks
-        )
+        let procedures = Procedures(plan: plan)
+        let chapters: [[Document.Block]] = [
+            opening, objectives, regions, procedures.whenPaged, scenarios, procedures.afterwards,
+            procedures.withoutHoldfast,
+            communication, checks, backups, tests, knownRisks,
+        ]
+        return Document(title: "Disaster recovery plan of \(plan.application)", blocks: chapters.flatMap { $0 })
     }
 
     private var opening: [Document.Block] {
         let words = "Holdfast carries out this plan. The document is made from "
         let remedy = ": to change it, change that file and make it again with "
-        return [.paragraph([.text(words), .code(source), .text(remedy), .code("holdfast plan render"), "."])]
+        let facts: [Document.Prose] =
+            [[.text("Date: \(date.day)")], [.text("Owner: \(plan.owner ?? "none is named")")]] + standing
+        return [
+            .paragraph([.text(words), .code(source), .text(remedy), .code("holdfast plan render"), "."]), .list(facts),
+        ]
+    }
+
+    private var standing: [Document.Prose] {
+        guard let record else { return [["Version, last review and last drills: make it with ", .code("--live")]] }
+        let version = record.applied.version
+        let review = record.review.flatMap { review in
+            review.reviewedAt.map {
+                "\($0.day), by \(review.reviewedBy ?? ""), of version \(review.reviewedVersion ?? version)"
+            }
+        }
+        return [
+            [
+                .text(
+                    record.applied.plan == plan
+                        ? "Version: \(version)" : "Version: not applied; version \(version) is in force, and differs"
+                )
+            ],
+            [.text("Last review: \(review ?? "none")")],
+        ]
     }
 
     private var objectives: [Document.Block] {
@@ -69,50 +106,16 @@ struct PlanDocument {
 
     // MARK: Scenarios
 
+    /// What goes wrong, and apart from that what is only done by plan.
     private var scenarios: [Document.Block] {
-        [.heading(2, "Failure scenarios and recovery procedures")]
-            + plan.scenarios.enumerated().flatMap { number, scenario in
-                [
-                    .heading(3, "\(number + 1). \(scenario.id)"), .heading(4, "Symptoms"),
-                    .list(symptoms(of: scenario)), .heading(4, "Recovery steps"), .chart(StepChart(scenario.runbook)),
-                    .table(["Step", "What it does", "After", "If it fails"], rows: scenario.runbook.map(row)),
-                    .paragraph([.text(duration(of: scenario))]),
-                ]
-            }
-    }
-
-    private func symptoms(of scenario: Scenario) -> [Document.Prose] {
-        let trigger = scenario.when
-        let moves = scenario.movesRegion ? [["It moves the application to another region."] as Document.Prose] : []
-        guard !trigger.verdicts.isEmpty else {
-            let drills = plan.drills.filter { $0.scenario == scenario.id }.map { "the drill \($0.id)" }
-            return [[.text("It is started by \((["people"] + drills).joined(separator: " and ")).")]] + moves
-        }
-        let verdicts = trigger.verdicts.map(\.rawValue).joined(separator: " or ")
-        let checks = trigger.checks.map(\.rawValue).joined(separator: " or ")
-        let standing = trigger.standing.map { " for \($0.text)" } ?? ""
-        let cause = checks.isEmpty ? "" : ", with the check \(checks) down"
-        let start = scenario.mode == .automatic ? "It starts by itself." : "A person is asked before it starts."
-        return [[.text("The active region is \(verdicts)\(standing)\(cause).")], [.text(start)]] + moves
-    }
-
-    private func row(of step: Step) -> [Document.Prose] {
-        let condition = step.condition.map { [" Only if ", .code($0), "."] as Document.Prose } ?? []
-        let early: Document.Prose = [" A planned move does it before the old region is fenced."]
-        let needs = step.needs.map(\.rawValue).joined(separator: ", ")
-        let tries = step.retry.attempts > 1 ? "after \(step.retry.attempts) tries " : ""
-        return [
-            [.text(step.id.rawValue)],
-            Self.meaning(step.action.uses.name, step.action.uses.kind?.entry, step.action.with) + condition
-                + (step.prepares == true ? early : []),
-            [.text(needs.isEmpty ? "–" : needs)], [.text(tries + step.onFailure.consequence)],
-        ]
-    }
-
-    private func duration(of scenario: Scenario) -> String {
-        let bound = RunbookBound(scenario.runbook)
-        let people = bound.waitsForPeople ? ", and the time that people take" : ""
-        return "The steps take at most \(bound.longest.text)\(people)."
+        let failures = plan.scenarios.filter { !$0.when.verdicts.isEmpty }
+        let others = plan.scenarios.filter(\.when.verdicts.isEmpty)
+        let note =
+            "Regions are named as they stand while \(plan.home ?? "") is active. After a move they have changed places."
+        return [.heading(2, "Failure scenarios and recovery procedures"), .paragraph([.text(note)])]
+            + failures.enumerated().flatMap { ScenarioChapter($1, of: plan).blocks(under: "\($0 + 1). \($1.heading)") }
+            + (others.isEmpty ? [] : [.heading(2, "Planned moves and tests")])
+            + others.flatMap { ScenarioChapter($0, of: plan).blocks(under: $0.heading) }
     }
 
     // MARK: People
@@ -138,34 +141,50 @@ struct PlanDocument {
     private var team: [Document.Block] {
         let rows = plan.communications.contacts.map { contact -> [Document.Prose] in
             let ways = [contact.phone, contact.email].compactMap { $0 }.joined(separator: ", ")
-            return [[.text(contact.role ?? "–")], [.text(contact.name ?? contact.id.rawValue)], [.text(ways)]]
+            return [
+                [.text(contact.role ?? "–")], [.text(contact.name ?? contact.id.rawValue)], [.text(ways)],
+                [.text(contact.duties ?? "–")],
+            ]
         }
-        return rows.isEmpty ? [] : [.heading(2, "Recovery team"), .table(["Role", "Name", "Contact"], rows: rows)]
+        return rows.isEmpty
+            ? [] : [.heading(2, "Recovery team"), .table(["Role", "Name", "Contact", "Duties"], rows: rows)]
     }
 
     private var tests: [Document.Block] {
-        let drills = plan.drills.map { drill -> Document.Prose in
+        let rows = plan.drills.map { drill -> [Document.Prose] in
             let window = drill.window.map { ", \($0) UTC" } ?? ""
-            return [.text("Every \(drill.every.text)\(window): \(drill.scenario) (drill \(drill.id))")]
+            let changes = plan.changes(of: drill).map(\.text).joined(separator: "\n")
+            let run = record?.drills.first { $0.drill == drill.id }?.last
+            let last =
+                run.map { "\($0.beganAt.day): \($0.outcome?.text.plain ?? "running")" }
+                ?? (record == nil ? "–" : "never")
+            return [
+                [.text(drill.id.rawValue)], [.text(plan.scenario(drill.scenario)?.heading ?? "")],
+                [.text("every \(drill.every.text)\(window)")],
+                [.text(changes.isEmpty ? "nothing" : changes)], [.text(last)],
+            ]
         }
-        let heading = Document.Block.heading(2, "Testing and maintenance")
-        let reviews =
-            plan.reviews.map { [[.text("Every \($0.text): people review this plan.")] as Document.Prose] } ?? []
-        let all = drills + reviews
-        return [heading, all.isEmpty ? .paragraph(["The plan has no drills."]) : .list(all)]
+        let table = Document.Block.table(["Drill", "Runs", "When", "What it changes", "Last run"], rows: rows)
+        let reviews = plan.reviews.map {
+            [Document.Block.paragraph([.text("Every \($0.text), people are reminded to review this plan.")])]
+        }
+        return [.heading(2, "Testing and maintenance"), rows.isEmpty ? .paragraph(["The plan has no drills."]) : table]
+            + (reviews ?? [])
     }
 
-    private var risks: [Document.Block] {
-        let items = warnings.map { [.code($0.path.description), .text(": \($0.message)")] as Document.Prose }
+    private var knownRisks: [Document.Block] {
+        let items = risks.map { [.code($0.path.description), .text(": \($0.message)")] as Document.Prose }
         let heading = Document.Block.heading(2, "Known risks")
         return [heading, items.isEmpty ? .paragraph([.code("holdfast plan lint"), " warns of none."]) : .list(items)]
     }
 
     // MARK: Words
 
-    /// What a kind does, and with what.
+    /// What a kind does, and with what; not where its keys are.
     private static func meaning(_ name: String, _ entry: CatalogEntry?, _ parameters: Parameters) -> Document.Prose {
-        let values = parameters.sorted { $0.key < $1.key }.map { "\($0): \($1.shown)" }
+        let values = parameters.filter { !$0.key.hasSuffix("_file") }.sorted { $0.key < $1.key }.map { key, value in
+            "\(key): \(value.shown.replacing(/\{\{\s*(?:region\.endpoints\.)?([^}]*?)\s*\}\}/) { "<\($0.1)>" })"
+        }
         let words = entry.map { $0.meaning + (values.isEmpty ? "" : " ") } ?? "\(name) "
         return [.text(words)] + codes(values)
     }
@@ -187,17 +206,14 @@ extension PlannedRegion.Role {
 
 extension CheckDefinition {
     /// Whether it belongs to the strategy for backups and copies.
-    fileprivate var isAboutData: Bool { uses.kind == .backup || measures != nil }
+    fileprivate var isAboutData: Bool {
+        isAboutPrecautions || uses.kind == .manifest || uses.kind == .parameter || measures != nil
+    }
 }
 
-extension Step.FailurePolicy {
-    fileprivate var consequence: String {
-        switch self {
-        case .stop: "a person decides"
-        case .continue: "the other steps go on"
-        case .compensate: "what was done is undone"
-        }
-    }
+extension Timestamp {
+    /// In UTC, such as 2026-12-26.
+    fileprivate var day: String { String(description.prefix(10)) }
 }
 
 extension Parameter {

@@ -63,6 +63,15 @@ extension AccessPolicy {
             policy.statements.append(
                 Statement(actions: ["route53:ChangeResourceRecordSets"], resources: [place], condition: condition)
             )
+            guard group.isSteered else { continue }
+            policy.allow("route53", ["ListHealthChecks", "CreateHealthCheck"], on: "*")
+            // Route 53 reads the alarm with the rights of who makes the health check.
+            policy.allow("cloudwatch", ["DescribeAlarms"], on: "*")
+            policy.allow(
+                "cloudwatch",
+                ["PutMetricAlarm"],
+                on: "arn:aws:cloudwatch:*:*:alarm:holdfast-\(plan.application)-*"
+            )
         }
         return policy.inPartition(of: plan)
     }
@@ -174,6 +183,11 @@ extension AccessPolicy {
             switch check.uses.kind {
             case .cloudWatchAlarm: allow("cloudwatch", ["DescribeAlarms"], on: "*")
             case .cloudWatchMetric: allow("cloudwatch", ["GetMetricStatistics"], on: "*")
+            case .steering:
+                let condition = ["StringEquals": ["cloudwatch:namespace": ["Holdfast"]]]
+                statements.append(
+                    Statement(actions: ["cloudwatch:PutMetricData"], resources: ["*"], condition: condition)
+                )
             case .cloudWatchLogs:
                 let group = check.with["group"]?.scalarText ?? "*"
                 allow("logs", ["FilterLogEvents"], on: "arn:aws:logs:*:*:log-group:\(group):*")
@@ -207,7 +221,7 @@ extension AccessPolicy {
             let place = "arn:aws:lambda:\(function.shared.region ?? "*"):*:function:\(function.own.function)"
             let actions =
                 action == .rollback
-                ? ["GetAlias", "UpdateAlias", "ListVersionsByFunction"]
+                ? ["GetAlias", "UpdateAlias", "ListVersionsByFunction", "GetFunctionConfiguration"]
                 : ["GetFunctionConfiguration", "UpdateFunctionConfiguration"]
             allow("lambda", actions, on: [place, "\(place):*"])
         }
@@ -236,8 +250,10 @@ extension AccessPolicy {
 
     private mutating func allow(_ action: ServiceAction, onBucket bucket: String) {
         allow("s3", ["GetBucketVersioning", "ListBucketVersions"], on: "arn:aws:s3:::\(bucket)")
-        let reading = action == .restore ? ["GetObjectVersion", "GetObjectVersionTagging", "GetObject"] : ["GetObject"]
-        let writing = action == .restore ? ["PutObjectTagging", "DeleteObjectVersion"] : []
+        let reading =
+            action == .restore
+            ? ["GetObjectVersion", "GetObjectVersionTagging", "GetObjectVersionAcl", "GetObject"] : ["GetObject"]
+        let writing = action == .restore ? ["PutObjectTagging", "PutObjectAcl", "DeleteObjectVersion"] : []
         allow("s3", reading + writing + ["PutObject", "AbortMultipartUpload"], on: "arn:aws:s3:::\(bucket)/*")
     }
 }

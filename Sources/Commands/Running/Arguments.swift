@@ -12,6 +12,7 @@ extension OperatorName: ExpressibleByArgument {}
 extension IncidentID: ExpressibleByArgument {}
 extension ExecutionID: ExpressibleByArgument {}
 extension DrillID: ExpressibleByArgument {}
+extension ScenarioID: ExpressibleByArgument {}
 extension ChannelID: ExpressibleByArgument {}
 extension ActionID: ExpressibleByArgument {}
 extension QuestionID: ExpressibleByArgument {}

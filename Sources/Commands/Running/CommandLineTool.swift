@@ -125,7 +125,8 @@ struct HoldfastCommand: ParsableCommand {
             CommandGroup(
                 name: "Act",
                 subcommands: [
-                    FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, ApproveCommand.self,
+                    FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, RunCommand.self,
+                    ApproveCommand.self,
                     RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self, DeclareCommand.self,
                 ]
             ),

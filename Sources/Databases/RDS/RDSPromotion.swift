@@ -16,12 +16,13 @@ package struct RDSPromotion {
     /// `nil` where agents cannot log in to it.
     private let place: String?
     private let address: String?
+    private let end: LogPosition?
     private let print: @Sendable (String) -> Void
 
     /// - Parameters:
     ///   - database: the database; `nil` is returned where it is not an instance of RDS.
     ///   - name: its name in agent.yaml.
-    ///   - end: the end of its source's log, for which only a server of this host can wait.
+    ///   - end: the end of its source's log, which it must have first.
     ///   - origin: on whose behalf; `nil` where a person runs it by hand.
     ///   - directories: where the agent keeps its state.
     ///   - environment: the variables of the agent.
@@ -37,12 +38,13 @@ package struct RDSPromotion {
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
         guard let rds = database.rds else { return nil }
-        guard end == nil else {
+        guard end == nil || database.hasPlace else {
             throw PortError(
                 .rejected,
-                "database \(name) is on RDS, which cannot wait for a log position: remove at_least"
+                "databases.\(name) needs a dsn_file to wait for a log position: add it, or remove at_least"
             )
         }
+        self.end = end
         definition = rds.own
         client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
         order = PromotionOrder(name, for: origin, in: directories)
@@ -61,17 +63,10 @@ package struct RDSPromotion {
                 "\(cause); otherwise it lacks what was written elsewhere since then, and has to rejoin first"
             )
         }
+        if present.source != nil { try await waitForLog() }
         let state = try await promote()
         try await waitForWrites()
-        if definition.isMultiAZ == true, !state.isMultiAZ {
-            // It takes writes without it too.
-            do throws(AWSFailure) {
-                _ = try await client.ask(client.instance.makingMultiAZ)
-                print("it gets a standby in another zone")
-            } catch {
-                print("it gets no standby in another zone: \(error.message)")
-            }
-        }
+        if definition.isMultiAZ == true, !state.isMultiAZ { await addZone() }
         tell(state)
     }
 
@@ -93,6 +88,49 @@ package struct RDSPromotion {
     private func look() async throws(PortError) -> RDSInstance.State {
         do throws(AWSFailure) { return try await outlasting(print, client.state) } catch {
             throw PortError(error, about: name)
+        }
+    }
+
+    /// Waits until it has applied everything that its source wrote.
+    private func waitForLog() async throws(PortError) {
+        guard let end, let place else { return }
+        var pace = Pace()
+        while true {
+            let answer = await OwnThread.run { () -> Result<ReplicationState, PostgresFailure> in
+                Result { () throws(PostgresFailure) in try ReplicationState(of: place, within: .seconds(10)) }
+            }
+            switch answer {
+            case .success(.standby(let standby)):
+                if let replayed = standby.replayed, replayed >= end {
+                    return print("it has its source's log up to \(end)")
+                }
+                if pace.isDue { print("waiting until it has its source's log up to \(end)") }
+            case .success(let other):
+                // An earlier try has waited, and RDS is promoting it.
+                if order.wasGivenInEpoch { return }
+                throw PortError(.rejected, "dsn_file does not lead to the replica \(name): \(other.role)")
+            case .failure(let failure):
+                guard failure.mayPass else { throw PortError(.rejected, "\(name): \(failure.message)") }
+                if pace.isDue { print("waiting until it answers: \(failure.message)") }
+            }
+            await pace.pause()
+        }
+    }
+
+    /// RDS changes nothing during the backup that follows a promotion. Customers wait for this step, so it does not wait long.
+    private func addZone() async {
+        let deadline = SystemTime().instant + Self.longestWaitForZone
+        while true {
+            do throws(AWSFailure) {
+                _ = try await client.ask(client.instance.makingMultiAZ)
+                return print("it gets a standby in another zone")
+            } catch {
+                guard error.isPassing, SystemTime().instant < deadline else {
+                    return print(
+                        "it gets no standby in another zone now, and its check will remind you: \(error.message)"
+                    )
+                }
+            }
         }
     }
 
@@ -160,6 +198,7 @@ package struct RDSPromotion {
     }
 
     private static let usualBackupDays = 7
+    private static let longestWaitForZone = Duration.seconds(60)
 }
 
 extension RDSInstance.State {

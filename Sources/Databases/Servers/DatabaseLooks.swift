@@ -62,8 +62,14 @@ package final class DatabaseLooks: Sendable {
 
     /// The instance of RDS that the check looks at, where agents cannot log in to it.
     package func instanceWithoutLogin(_ check: AssignedCheck) -> DatabaseDefinition.RDS? {
-        let definition = check.with["database"]?.scalarText.flatMap { definitions[DatabaseName($0)] }
-        return definition?.hasPlace == false ? definition?.rds : nil
+        definition(of: check)?.hasPlace == false ? instance(check) : nil
+    }
+
+    /// The instance of RDS that a check is about; `nil` for other databases.
+    package func instance(_ check: AssignedCheck) -> DatabaseDefinition.RDS? { definition(of: check)?.rds }
+
+    private func definition(of check: AssignedCheck) -> DatabaseDefinition? {
+        check.with["database"]?.scalarText.flatMap { definitions[DatabaseName($0)] }
     }
 
     /// Whether a promotion can remove what holds up the replay of a standby: the agent of its own host must know how to restart it.

@@ -35,7 +35,7 @@ package struct ServerOrder: Sendable {
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
         guard database.rds == nil else {
-            throw PortError(.rejected, "database \(name) is on RDS, for which there are only promote and rejoin")
+            throw PortError(.rejected, "database \(name) is on RDS, for which there are only promote, fence and rejoin")
         }
         guard let definition = database.server else {
             let message =

@@ -299,6 +299,8 @@ extension ClusterState {
             return
         }
         applications[header.application]?.recoveries.beginInPlace(header.id)
+        // What a person runs in peace must still start by itself in the next trouble.
+        guard header.kind != .manual || header.incident != nil else { return }
         applications[header.application]?.attempted.insert(header.scenario)
         applications[header.application]?.approved = nil
     }

@@ -51,6 +51,14 @@ struct Operators: Room {
             recovery.decide(question, isApproved: isApproved, reason: reason, for: request, by: name)
         case .drill(let drill, let application, let reason):
             recovery.drill(drill, of: application, reason: reason, for: request, by: name)
+        case .run(let scenario, let application, let reason, let dryRun):
+            recovery.run(
+                scenario,
+                of: application,
+                order: OperatorOrder(by: name, reason: reason),
+                dryRun: dryRun,
+                for: request
+            )
         case .move(let order): recovery.move(order, for: request, by: name)
         case .freeze(let application, let reason, let duration):
             freeze(application, reason: reason, duration: duration, for: request, by: name)
@@ -93,7 +101,8 @@ struct Operators: Room {
         switch view {
         case .status(let view): view.leader == nil
         case .controllers(let view): view.leader == nil
-        case .explanation, .agents, .plan, .planChange, .incidents, .incident, .executions, .execution, .move, .journal,
+        case .explanation, .agents, .plan, .planChange, .incidents, .incident, .executions, .execution, .move, .run,
+            .journal,
             .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps:
             false
         }

@@ -85,7 +85,7 @@ extension Operators {
             return answer(request, .usage, "there is no such application")
         }
         let action = PromisedAction(
-            id: ActionID("A-\(cluster.actions.count + 1)"),
+            id: cluster.nextAction,
             text: text,
             owner: owner,
             due: due,

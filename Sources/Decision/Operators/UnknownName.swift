@@ -37,6 +37,7 @@ extension ClusterState {
                 .flatMap { [String($0.prefix { $0 != "." }), $0] }.unique
         case .question: questions.keys.sorted().map(\.rawValue)
         case .drill(_, let application): applications[application]?.plan.drills.map(\.id.rawValue) ?? []
+        case .scenario(_, let application): applications[application]?.plan.scenarios.map(\.id.rawValue) ?? []
         case .group(_, let application): applications[application]?.plan.dns.map(\.id.rawValue) ?? []
         }
     }

@@ -24,7 +24,8 @@ extension Operators {
                 return .execution(execution.view(at: now), output: lines, nextOutput: next)
             }
         case .applyPlan, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry,
-            .skip, .drill, .answer, .move, .freeze, .unfreeze, .drain, .undrain, .adoptDNS, .declare, .testChannel,
+            .skip, .drill, .run, .answer, .move, .freeze, .unfreeze, .drain, .undrain, .adoptDNS, .declare,
+            .testChannel,
             .journal, .backup, .changeControllers:
             nil
         case .controllers: .controllers(controllersView(at: now))

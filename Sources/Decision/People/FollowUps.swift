@@ -21,6 +21,32 @@ extension People {
         }
     }
 
+    /// Notes the post-mortem of the incident that a recovery was for, if the plan asks for one.
+    ///
+    /// - Returns: the summary for the team; nothing where it has had one.
+    mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
+        guard let delay = cluster.applications[recovery.application]?.plan.communications.postMortem,
+            recovery.drill == nil,
+            let incident = recovery.incident.flatMap({ cluster.incidents[$0] }), member.refusalOfNewRecords == nil
+        else { return [] }
+        let text = "hold the post-mortem of \(incident.id)"
+        guard !cluster.actions.values.contains(where: { $0.action.text == text }) else { return [] }
+        let action = PromisedAction(
+            id: cluster.nextAction,
+            text: text,
+            owner: (incident.commander ?? incident.acknowledgedBy)?.rawValue ?? "the team",
+            due: now.wall + delay,
+            application: recovery.application,
+            incident: incident.id
+        )
+        record(.followUp(.promised(action, by: "holdfast")))
+        return [
+            "summary of \(incident.id): \(incident.headline), from \(incident.openedAt.text) on; \(recovery.scenario) had ended after \((now.wall - incident.openedAt).brief.text)",
+            "its report: holdfast report \(incident.id)",
+            "the post-mortem is due by \(action.due.text) (\(action.id)); to invite people: holdfast report \(incident.id) --invitation",
+        ]
+    }
+
     /// Something that people are told of when it is due, and then every week.
     struct Reminder {
         var followUp: FollowUp
@@ -135,4 +161,8 @@ extension AgentHello {
             noun.names(in: hooks).map { "\(noun.rawValue) \($0)" }
         }
     }
+}
+
+extension ClusterState {
+    var nextAction: ActionID { ActionID("A-\(actions.count + 1)") }
 }

@@ -26,7 +26,10 @@ extension People {
                 continue
             }
             let past = cluster.executions.values.lazy.map(\.state).filter { $0.header.application == plan.application }
-            return RecoveryView(RecoveryForecast(of: scenario.runbook, bound, by: StepTimes(of: past)), bound)
+            return RecoveryView(
+                RecoveryForecast(of: scenario.runbook.untilServed, bound, by: StepTimes(of: past)),
+                bound
+            )
         }
         return nil
     }

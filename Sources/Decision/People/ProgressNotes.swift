@@ -13,8 +13,14 @@ extension People {
             let age = (now.wall - incident.openedAt).brief
             let title = "\(Incident.progress) \(age.text): \(incident.headline)"
             record(.incident(.noted(id: incident.id, text: ([title] + lines).joined(separator: "; "), by: nil)))
-            notify(.note, incident.subject, incident.id, title, lines, to: channels(of: incident))
+            notify(.note, incident.subject, incident.id, title, lines, to: readers(of: incident))
         }
+    }
+
+    private func readers(of incident: Incident) -> [Channel] {
+        cluster.unwell(in: incident).map(\.plan.communications).filter { $0.updates != nil }.flatMap { plan in
+            plan.updatesTo.map { names in plan.channels.filter { names.contains($0.id) } } ?? channels(of: incident)
+        }.unique
     }
 
     private func situation(of state: ApplicationState) -> String {

@@ -154,7 +154,9 @@ extension Recovery {
             .drill(drill, application),
             nil,
             "\(Notification.drillMark)\(application): \(question.text)",
-            ["answer with: holdfast approve \(question.id), or: holdfast reject \(question.id)"],
+            state.plan.changes(of: planned.drill).map(\.text) + [
+                "answer with: holdfast approve \(question.id), or: holdfast reject \(question.id)"
+            ],
             to: people.channels(for: application)
         )
     }

@@ -276,7 +276,7 @@ extension Recovery {
     func drillViews(at now: Moment) -> [DrillView] {
         plannedDrills.compactMap { planned in
             cluster.applications[planned.application].map { state in
-                DrillView(
+                var view = DrillView(
                     application: planned.application,
                     drill: planned.drill.id,
                     scenario: planned.drill.scenario,
@@ -291,6 +291,9 @@ extension Recovery {
                             ? state.assignment.region : nil
                     }
                 )
+                let changes = state.plan.changes(of: planned.drill).map(\.text)
+                view.changes = changes.isEmpty ? nil : changes
+                return view
             }
         }
     }

@@ -127,11 +127,11 @@ extension Recovery {
             for alike in executions(alike: header) {
                 settle(.execution(alike, header.application), "\(execution.id) has ended")
             }
-            let isWhole = ending == .succeeded
+            let (isWhole, summary) = (ending == .succeeded, promisePostMortem(after: header))
             notifyAbout(
                 header,
                 "\(header.application) runs in \(header.target) (\(execution.id), \(isWhole ? "succeeded" : "but some steps failed"))",
-                details: (isWhole ? [] : [execution.state.endingReason]) + rest(ofDrillAfter: header)
+                details: (isWhole ? [] : [execution.state.endingReason]) + rest(ofDrillAfter: header) + summary
             )
             settleDrill(endedBy: header)
         case .failed, .compensated, .aborted:

@@ -37,6 +37,10 @@ struct Recovery: Room {
     mutating func tell(watch event: Watch.Event) -> [Watch.Finding] { people.tell(watch: event) }
     mutating func tell(people event: People.Event) { people.handle(event) }
 
+    mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
+        people.promisePostMortem(after: recovery)
+    }
+
     mutating func handle(_ event: Event) {
         switch event {
         case .electionWon:

@@ -56,7 +56,7 @@ extension Recovery {
         let failing = watch.assessment(of: state.assignment.region, for: state.plan.application)?.failingChecks ?? []
         return state.plan.scenarios.first { scenario in
             scenario.when.isMet(by: verdict, failing: failing) && state.mayTry(scenario.id, on: verdict)
-                && missingHook(for: scenario, state) == nil
+                && missingHook(for: scenario, state) == nil && !wasJustOrdered(scenario, state)
         }
     }
 
@@ -64,6 +64,10 @@ extension Recovery {
         guard let state = cluster.applications[application], state.openProposal == nil,
             let verdict = triggeringVerdict(of: scenario, state), state.mayTry(scenario.id, on: verdict)
         else { return false }
+        if wasJustOrdered(scenario, state) {
+            lookAgain()
+            return false
+        }
         if let hook = missingHook(for: scenario, state) {
             notifyOfNoRepair(scenario, state, without: hook)
             return false
@@ -81,7 +85,7 @@ extension Recovery {
     }
 
     /// A hook that the runbook needs in the active region and no agent there has: it would stop halfway and leave the region worse.
-    private func missingHook(for scenario: Scenario, _ state: ApplicationState) -> HookName? {
+    func missingHook(for scenario: Scenario, _ state: ApplicationState) -> HookName? {
         let agents = hookAgents(for: state.plan.application)
         return scenario.requiredHooks.first { hook in
             !agents.contains { $0.has(hook, in: state.assignment.region) != false }

@@ -112,7 +112,8 @@ extension AgentView {
 
     private func allCriticalDown(in subject: JudgedRegion) -> [CheckReport] {
         reports(on: subject.plan.application, subject: subject.region).filter { report in
-            report.status == .down && subject.plan.check(report.check)?.isLocalCritical == true
+            guard report.status == .down, let check = subject.plan.check(report.check) else { return false }
+            return check.isLocalCritical && (subject.isActive || check.isOnlyForActive != true)
         }
     }
 }

@@ -6,10 +6,23 @@ extension CheckKind {
             parameters: [
                 .required("distribution", .text, "its id, such as EDFDVBD6EXAMPLE"),
                 .optional("alias", .domain, "a name that it must answer to"),
+                .optional("spare_for", .domain, "a name that it must be able to take over: AWS demands a TXT record"),
             ] + ParameterDescription.ofAWS
         ),
         findsItsRegion: true,
         every: .seconds(60),
+        timeout: .seconds(10)
+    )
+
+    static let steeringTraits = Traits(
+        entry: CatalogEntry(
+            meaning:
+                "Tells Amazon CloudWatch whether the region is active; a plan with steered records gets it by itself.",
+            parameters: ParameterDescription.ofAWS
+        ),
+        findsItsRegion: true,
+        // Route 53 looks at whole minutes, and each request costs money.
+        every: .seconds(20),
         timeout: .seconds(10)
     )
 

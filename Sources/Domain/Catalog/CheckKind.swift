@@ -15,6 +15,7 @@ package enum CheckKind: String, Kind {
     case bucket = "s3.bucket"
     case parameter
     case cloudFormation = "cloudformation"
+    case steering = "route53.steering"
 
     package static let noun = "check"
 
@@ -37,6 +38,7 @@ package enum CheckKind: String, Kind {
         case .bucket: Self.bucketTraits
         case .parameter: Self.parameterTraits
         case .cloudFormation: Self.cloudFormationTraits
+        case .steering: Self.steeringTraits
         }
     }
 
@@ -56,7 +58,8 @@ package enum CheckKind: String, Kind {
     /// Whether it asks a service of AWS, which does not show whether customers reach a region.
     package var asksAWS: Bool {
         switch self {
-        case .cloudWatchAlarm, .cloudWatchMetric, .cloudWatchLogs, .cloudFront, .manifest, .bucket, .cloudFormation:
+        case .cloudWatchAlarm, .cloudWatchMetric, .cloudWatchLogs, .cloudFront, .manifest, .bucket, .cloudFormation,
+            .steering:
             true
         case .http, .tcp, .dns, .hook, .postgres, .postgresReplication, .backup, .parameter: false
         }

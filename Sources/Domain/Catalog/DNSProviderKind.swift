@@ -34,6 +34,16 @@ package enum DNSProviderKind: String, Kind {
                 .text,
                 "its id, where the account has several public zones of that name, or for a private one"
             ),
+            .optional(
+                "steered",
+                .flag,
+                "true: failover records follow the agents, and a move changes nothing in Route 53"
+            ),
+            .optional(
+                "resolver",
+                .host,
+                "with `steered`: who is asked where customers go; default: the controller's own"
+            ),
         ] + ParameterDescription.ofAWS + [.optional("timeout", .duration, "for one request; default: 10s")],
         actsOutside: true,
         isFenced: true

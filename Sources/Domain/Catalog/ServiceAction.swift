@@ -44,7 +44,11 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
     )
     private static let rollbackEntry = entry(
         "Rolls a Lambda function back to its previous version, by its alias.",
-        .optional("version", .text, "another version, such as 41"),
+        .optional(
+            "version",
+            .text,
+            "another version, such as 41; the output `left` of an earlier step rolls forward again"
+        ),
         timeout: .seconds(120),
         outputs: .namedByStep
     )

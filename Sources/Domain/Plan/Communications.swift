@@ -3,6 +3,10 @@ package struct Communications: Hashable, Codable, Sendable {
     package var channels: [Channel]
     /// How often people are told how an incident stands, until it is over; `nil` for never.
     package var updates: Duration?
+    /// The channels that get those updates; `nil` for all that get pages.
+    package var updatesTo: [ChannelID]?
+    /// How long after a recovery its post-mortem is due; `nil` where people are not reminded.
+    package var postMortem: Duration?
     package var contacts: [Contact]
     /// Who of the contacts gets every page at once; `nil` where only channels do.
     package var onCall: Rota?
@@ -147,6 +151,8 @@ package struct Contact: Hashable, Codable, Sendable {
     package var name: String?
     /// Such as `DevOps Lead`.
     package var role: String?
+    /// What the person does in an incident.
+    package var duties: String?
     package var phone: String?
     package var email: String?
     /// The person's own channel, where it is not e-mail.

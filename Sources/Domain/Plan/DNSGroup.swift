@@ -12,6 +12,9 @@ package struct DNSGroup: Hashable, Codable, Sendable {
         with = parameters
         self.records = records
     }
+
+    /// Whether the name servers follow what agents say, so that a move changes no record.
+    package var isSteered: Bool { uses.kind == .route53 && with["steered"] == .flag(true) }
 }
 
 /// One record set and its values while each region is active.

@@ -14,6 +14,8 @@ package struct Plan: Hashable, Codable, Sendable {
     package var communications: Communications
     /// How often people review the plan; `nil` where they are not reminded.
     package var reviews: Duration?
+    /// Who keeps it up to date.
+    package var owner: String?
 
     /// How long a region may write after its last grant.
     package var longestHold: Duration { fencing == .lease ? detection.lease.longestHold : .zero }

@@ -13,6 +13,10 @@ package struct Scenario: Hashable, Codable, Sendable {
     /// Whether the runbook moves the application to another region, under a new epoch.
     package var movesRegion: Bool
     package var runbook: [Step]
+    /// For the plan's document; `nil` where its name has to do.
+    package var title: String?
+    /// What has gone wrong, as people notice it.
+    package var summary: String?
 
     package init(id: ScenarioID, when trigger: Trigger, mode: Mode, movesRegion: Bool, runbook: [Step]) {
         self.id = id
@@ -67,6 +71,10 @@ package struct Step: Hashable, Codable, Sendable {
     package var prepares: Bool?
     /// The only agent that may carry it out, if each agent of a region has to; a plan never sets it.
     package var agent: AgentID?
+    /// What it does, for people; `nil` where its kind tells that.
+    package var summary: String?
+    /// What people type instead when Holdfast is not there; `nil` where its kind tells that.
+    package var byHand: String?
 
     package init(
         id: StepID,

@@ -162,3 +162,35 @@ package struct DivergenceView: Hashable, Codable, Sendable {
     /// Both in one line.
     package var note: String { "\(summary); \(advice)" }
 }
+
+/// What a scenario that moves nothing would do now.
+package struct RunView: Hashable, Codable, Sendable {
+    package var application: ApplicationID
+    package var scenario: ScenarioID
+    package var region: RegionID
+    package var steps: [StepID]
+    /// What it changes for good, and how that is undone, one line each.
+    package var changes: [String]
+    /// Why it may not begin.
+    package var denials: [Denial]
+    /// What it would stop at, as far as agents can tell.
+    package var obstacles: [String]
+
+    package init(
+        application: ApplicationID,
+        scenario: ScenarioID,
+        region: RegionID,
+        steps: [StepID],
+        changes: [String],
+        denials: [Denial],
+        obstacles: [String]
+    ) {
+        self.application = application
+        self.scenario = scenario
+        self.region = region
+        self.steps = steps
+        self.changes = changes
+        self.denials = denials
+        self.obstacles = obstacles
+    }
+}

@@ -58,6 +58,8 @@ package struct DrillView: Hashable, Codable, Sendable {
 
     package var application: ApplicationID
     package var drill: DrillID
+    /// What it changes, and how that is undone; `nil` where nothing lasts.
+    package var changes: [String]?
     package var scenario: ScenarioID
     package var every: Duration
     /// `nil` if there was none yet.

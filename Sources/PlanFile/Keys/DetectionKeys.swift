@@ -49,6 +49,13 @@ extension CheckDefinition {
         .optional("timeout", \.timeout, .duration, "a run that takes longer has failed"),
         .optional("critical", \.isCritical, .flag, "whether its failure counts for the verdict on a region"),
         .optional("from", \.from, .choices(), "run by agents of the region itself, or by those of all others"),
+        .optional(
+            "only_active",
+            \.isOnlyForActive,
+            .flag,
+            "true: it holds no failover, as for a CDN that all regions share",
+            default: "`false`"
+        ),
         .optional("down_after", \.downAfter, .wholeNumber, "so many failures in a row make it down"),
         .optional("up_after", \.upAfter, .wholeNumber, "so many successes in a row make it up again"),
         .optional("measures", \.measures, .choice, "what its figures tell besides")

@@ -7,6 +7,7 @@ extension Plan {
             "version \($0) is not supported; write version: 1"
         },
         .required("application", \.application, .name, "the name of the application"),
+        .optional("owner", \.owner, .text, "who keeps the plan up to date"),
         .optional("priority", \.priority, .wholeNumber, "of several applications the smaller number moves first"),
         .optional("objectives", \.objectives, .section(Objectives.keys), "how much a failure may cost"),
         .required("regions", \.regions, .named(PlannedRegion.keys, by: \.id), "where the application runs"),
@@ -110,6 +111,19 @@ extension Communications {
             "how often people are told how an open incident stands, such as 15m"
         ),
         .optional(
+            "updates_to",
+            \.updatesTo,
+            .list(of: .name),
+            "the channels for `updates`",
+            default: "all that get pages"
+        ),
+        .optional(
+            "post_mortem",
+            \.postMortem,
+            .duration,
+            "after a recovery the team gets a summary, and a post-mortem is due so much later"
+        ),
+        .optional(
             "contacts",
             \.contacts,
             .named(Contact.keys, by: \.id),
@@ -137,6 +151,7 @@ extension Contact {
         Contact(id: ""),
         .optional("name", \.name, .text, "the person's name"),
         .optional("role", \.role, .text, "such as DevOps Lead"),
+        .optional("duties", \.duties, .text, "what the person does in an incident"),
         .optional("phone", \.phone, .text, "only shown: Holdfast makes no calls"),
         .optional("email", \.email, .text, "where pages go, by the plan's first channel that uses `email`"),
         .optional("channel", \.channel, .name, "the person's own channel, instead of `email`")

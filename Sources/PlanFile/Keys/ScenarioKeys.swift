@@ -5,6 +5,8 @@ extension Scenario {
     static let keys = KeyTable(
         // Asking a person first is the careful default.
         Scenario(id: "", when: Trigger(verdicts: []), mode: .approval, movesRegion: false, runbook: []),
+        .optional("title", \.title, .text, "its heading in `holdfast plan render`"),
+        .optional("description", \.summary, .text, "what has gone wrong, as people notice it"),
         .optional("when", \.when, .section(Trigger.keys), "what starts it, besides people and drills") { scenario, _ in
             scenario.movesRegion = scenario.when.isLossOfRegion
         },
@@ -84,7 +86,9 @@ extension Step {
             .flag,
             "whether a planned move runs it before the old region is fenced",
             default: "`false`"
-        )
+        ),
+        .optional("description", \.summary, .text, "what it does, for `holdfast plan render`"),
+        .optional("by_hand", \.byHand, .text, "the command that does the same without Holdfast; never run")
     )
 
     private mutating func takeTimeoutOfItsKind() {

@@ -1,3 +1,4 @@
+import DNS
 import Domain
 import NIOCore
 import NIOPosix
@@ -27,5 +28,12 @@ package struct DNSGroupProviderFactory: DNSProviderFactory {
             let remedy = group.uses.name.remedy(among: DNSProviderKind.knownNames)
             throw PortError(.rejected, "dns.\(group.id): unknown provider \(group.uses); \(remedy)")
         }
+    }
+
+    package func steering(of group: DNSGroup, for application: ApplicationID) throws(PortError) -> (any DNSSteering)? {
+        guard group.isSteered else { return nil }
+        let provider = try route53.provider(for: group)
+        let resolvers = DNSClient(eventLoops: eventLoops, time: time, timeout: .seconds(3))
+        return try Route53Steering(of: group, for: application, by: provider, asking: resolvers)
     }
 }

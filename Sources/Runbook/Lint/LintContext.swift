@@ -33,7 +33,9 @@ struct LintContext: Sendable {
 
     /// Whether the scenario only ever leaves a healthy region. The first one that moves is also what `holdfast failover` takes.
     func isPlannedMove(_ scenario: Scenario) -> Bool {
-        ["switchover", "failback"].contains(scenario.id) && scenario.when.verdicts.isEmpty
+        let isDrilled =
+            scenario.movesRegion && scenario.id != "failover" && plan.drills.contains { $0.scenario == scenario.id }
+        return (["switchover", "failback"].contains(scenario.id) || isDrilled) && scenario.when.verdicts.isEmpty
             && plan.scenarios.first(where: \.movesRegion)?.id != scenario.id
     }
 

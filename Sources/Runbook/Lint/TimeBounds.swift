@@ -13,18 +13,36 @@ package struct RecoveryBound: Hashable, Sendable {
     /// Where it is lost while a controller whose vote is needed is away by plan, from that one's return.
     package var longestAfterPlannedStop: Duration { failover.commitAfterPlannedStop + afterCommit }
 
+    /// How long people may take to answer, in whole seconds; `nil` where they are not asked, or there is no such time.
+    package func timeForPeople(by objectives: Objectives) -> Duration? {
+        guard waitsForPeople, let rto = objectives.rto, rto >= longest else { return nil }
+        return .seconds((rto - longest).components.seconds)
+    }
+
     private var afterCommit: Duration { runbook.longest + cached }
 
     /// - Returns: `nil` if there is no bound, because no check runs from outside.
     package init?(plan: Plan, scenario: Scenario, roundTrip: Duration) {
         guard let failover = FailoverBound(plan: plan, scenario: scenario, roundTrip: roundTrip) else { return nil }
         self.failover = failover
-        runbook = RunbookBound(scenario.runbook)
+        runbook = RunbookBound(scenario.runbook.untilServed)
         let groups = scenario.runbook.filter { $0.action.controllerStep == .dnsFailover }
             .compactMap { $0.action.with.text("record") }
         let records = groups.compactMap { plan.dnsGroup(DNSGroupID($0)) }.flatMap(\.records)
         cached = records.map(\.ttl).max() ?? .zero
         waitsForPeople = scenario.mode == .approval || runbook.waitsForPeople
+    }
+}
+
+extension [Step] {
+    /// Without the steps for after a recovery, unless others need them: those that make standbys, and those that come when clients are
+    /// redirected and may fail.
+    package var untilServed: [Step] {
+        let graph = StepGraph(self)
+        let later = graph.downstream(of: filter { $0.action.controllerStep == .dnsFailover }.map(\.id))
+        let own = filter { !$0.makesStandby && ($0.onFailure != .continue || !later.contains($0.id)) }.map(\.id)
+        let needed = graph.upstream(of: own).union(own)
+        return filter { needed.contains($0.id) }
     }
 }
 
@@ -109,6 +127,11 @@ extension Step {
         return (1..<tries).reduce(timeout * tries) { $0 + retry.wait(afterFailures: $1) }
     }
 
+    /// It may have to copy all data, and interrupts no one.
+    fileprivate var makesStandby: Bool {
+        action.agentStep == .postgres(.rejoin) || action.agentStep == .postgres(.follow)
+    }
+
     var asksPeople: Bool { action.uses.kind == .approval }
 
     /// What lint lets through; more would only make this slow.
@@ -134,9 +157,7 @@ package struct DrillBound: Hashable, Sendable {
 
     /// A proposal without its votes is given up at its deadline.
     private static func longestMove(by scenario: Scenario, _ plan: Plan) -> Duration {
-        let steps = scenario.runbook.filter { step in
-            step.action.agentStep != .postgres(.rejoin) && step.action.agentStep != .postgres(.follow)
-        }
+        let steps = scenario.runbook.filter { !$0.makesStandby }
         return plan.detection.proposalDeadline + RunbookBound(steps).longest
     }
 }

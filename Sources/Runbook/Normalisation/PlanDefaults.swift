@@ -70,6 +70,21 @@ extension Plan {
     }
 }
 
+extension Plan {
+    /// The plan with the check by which agents steer its records, unless it has one of its own.
+    package func withSteering() -> Plan {
+        guard let group = dns.first(where: \.isSteered), !checks.contains(where: { $0.uses.kind == .steering }) else {
+            return self
+        }
+        var check = CheckKind.steering.defaults
+        check.id = "steering"
+        check.with["endpoint"] = group.with["endpoint"]
+        var plan = self
+        plan.checks.append(check)
+        return plan
+    }
+}
+
 extension CheckDefinition {
     /// Whether it judges backups: what they lack makes no region unfit to serve.
     package var isAboutBackups: Bool { uses.kind == .backup }

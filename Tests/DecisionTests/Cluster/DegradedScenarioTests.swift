@@ -79,4 +79,18 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.dnsRegion == "b" })
         #expect(cluster.controller.cluster.executions["app-1"]?.ending == .aborted)
     }
+
+    /// As a CDN that fails for all regions when one of them does.
+    @Test(arguments: [true, false])
+    func aCheckOnlyForTheActiveRegionHoldsNoFailover(isOnlyForActive: Bool) {
+        var plan = Self.plan
+        plan.checks[1].isOnlyForActive = isOnlyForActive
+        let cluster = Cluster.healthy(plan)
+        cluster.unready = ["a", "b"]
+        cluster.run(for: .seconds(8))
+        #expect(cluster.verdict("a") == .degraded)
+        cluster.kill("a")
+        cluster.run(for: .seconds(30))
+        #expect(cluster.activeRegion == (isOnlyForActive ? "b" : "a"))
+    }
 }

@@ -50,4 +50,29 @@ import Testing
         cluster.run(for: .seconds(3600))
         #expect(cluster.toldChannels == ["ops"])
     }
+
+    @Test func updatesGoOnlyToTheChannelsThatAreNamed() {
+        var plan = Plan.example(mode: .approval)
+        plan.communications.channels.append(Channel(id: "chat", uses: "log"))
+        (plan.communications.updates, plan.communications.updatesTo) = (.seconds(900), ["chat"])
+        let cluster = Cluster.healthy(plan)
+        cluster.kill("a")
+        cluster.run(for: .seconds(1000))
+        #expect(cluster.told.filter { $0.notification.title.hasPrefix("open for") }.map(\.channel) == ["chat"])
+    }
+
+    @Test(arguments: [Duration.seconds(3 * 86_400), nil])
+    func aRecoveryEndsWithASummaryAndAPostMortem(due: Duration?) {
+        var plan = Plan.example()
+        plan.communications.postMortem = due
+        let cluster = Cluster.healthy(plan)
+        cluster.kill("a")
+        cluster.run(for: .seconds(60))
+        let summaries = cluster.pages.filter { $0.details.contains("its report: holdfast report INC-1") }
+        #expect(summaries.map(\.severity) == (due == nil ? [] : [.note]))
+        guard case .followUps(let view)? = cluster.ask(.followUps(includeDone: false))?.body else {
+            return #expect(Bool(false))
+        }
+        #expect(view.actions.map(\.text) == (due == nil ? [] : ["hold the post-mortem of INC-1"]))
+    }
 }

@@ -107,6 +107,17 @@ import Testing
         #expect(await provider.answers(for: key).map(\.result) == [.success(["198.51.100.7"])])
     }
 
+    @Test func aChangeThatWasStrandedIsSentAgain() async throws {
+        let zone = try zone()
+        let provider = try zone.provider(time: LeapingClock())
+        try zone.aws.disturb("stranded", 1)
+        try await provider.replace(try await provider.read([key]).map { $0.change(to: ["198.51.100.7"], epoch: 2) })
+        try zone.aws.disturb("NoSuchChange", 1)
+        #expect(try zone.values("www.example.com", "A") == ["192.0.2.1"])
+        _ = await provider.answers(for: key)
+        #expect(try zone.values("www.example.com", "A") == ["198.51.100.7"])
+    }
+
     private static let east = "alias lb-1.example.net. Z35SXDOTRQ7X7K"
     private static let west = "alias lb-2.example.net. Z1H1FL5HABSF5"
 

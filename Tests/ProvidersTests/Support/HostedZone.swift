@@ -25,6 +25,11 @@ struct HostedZone: Sendable {
         secret: String? = nil,
         time: any TimeSource = WallClock()
     ) throws -> any DNSProvider {
+        try DNSGroupProviderFactory(time: time).provider(for: try group(more, secret: secret))
+    }
+
+    /// The same as the plan has it, without records.
+    func group(_ more: Parameters? = nil, secret: String? = nil) throws -> DNSGroup {
         let keys = "aws_access_key_id = \(aws.accessKey)\naws_secret_access_key = \(secret ?? aws.secretKey)\n"
         try scratch.write("credentials", "[default]\n" + keys)
         var parameters: Parameters = [
@@ -32,8 +37,7 @@ struct HostedZone: Sendable {
             "endpoint": .text(aws.endpoint), "timeout": "60s",
         ]
         parameters.merge(more ?? ["zone_id": .text(id)]) { $1 }
-        let group = DNSGroup(id: "public", uses: "route53", with: parameters, records: [])
-        return try DNSGroupProviderFactory(time: time).provider(for: group)
+        return DNSGroup(id: "public", uses: "route53", with: parameters, records: [])
     }
 
     var sets: [String] { get throws { try aws.recordSets(in: id) } }

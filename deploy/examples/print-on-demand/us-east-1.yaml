@@ -5,10 +5,11 @@ controllers: [controller.printapp.example.com:7420]
 # The database takes writes only while its region may. Install this once, as the role that owns the tables:
 # holdfast-agent fence install printapp --owner-dsn-file owner.dsn
 fences:
-  printapp: {kind: postgres, dsn_file: /etc/holdfast/fence.dsn}
+  printapp: {kind: postgres, dsn_file: /etc/holdfast/main.dsn}
 
 databases:
   main:
+    dsn_file: /etc/holdfast/main.dsn     # this region's instance, and the application's database
     rds:
       instance: printapp-db
       region: us-east-1
@@ -24,9 +25,20 @@ parameters:
 
 services:
   api: {lambda: {function: printapp-api, alias: live, region: us-east-1}}
-  worker: {lambda: {function: printapp-worker, region: us-east-1}}
-  assets: {s3: {bucket: printapp-assets, region: us-east-1}}
+  api-test: {lambda: {function: printapp-api-test, alias: live, region: us-east-1}}
+  assets: {s3: {bucket: printapp-assets, manifest: printapp-artifacts/assets.manifest, region: us-east-1}}
+  artifacts: {s3: {bucket: printapp-artifacts, region: us-east-1}}
   site: {cloudfront: {distribution: EDFDVBD6EXAMPLE}}
   spare-site: {cloudfront: {distribution: E2QWRUHAPOMQZL}}
   infrastructure:
     cloudformation: {stack: printapp, region: us-east-1, repository: /srv/infrastructure, template: printapp.yaml, revision: origin/main}
+
+# The application's own scripts.
+hooks:
+  deploy: {command: [env, AWS_REGION=us-east-1, npm, --prefix, /srv/printapp, run, "deploy:prod"], timeout: 20m}
+  # Versions of a function cannot be changed: this publishes the live one again, and points the alias at that.
+  restart-api: {command: [env, AWS_REGION=us-east-1, npm, --prefix, /srv/printapp, run, "restart:prod"], timeout: 3m}
+  smoke: {command: [sh, -c, 'npm --prefix /srv/printapp run test:smoke -- --url "$HOLDFAST_URL"'], timeout: 3m}
+  verify-integrity: {command: [sh, -c, 'cd /srv/printapp && npm test && npm run verify:data && npm run verify:integrations'], timeout: 30m}
+  # Fails if the last backup of the infrastructure's state is older than a day.
+  state-is-saved: {command: [npm, --prefix, /srv/printapp, run, "verify:state"]}

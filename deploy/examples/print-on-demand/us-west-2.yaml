@@ -4,10 +4,11 @@ controllers: [controller.printapp.example.com:7420]
 # The database takes writes only while its region may. Install this once, as the role that owns the tables:
 # holdfast-agent fence install printapp --owner-dsn-file owner.dsn
 fences:
-  printapp: {kind: postgres, dsn_file: /etc/holdfast/fence.dsn}
+  printapp: {kind: postgres, dsn_file: /etc/holdfast/main.dsn}
 
 databases:
   main:
+    dsn_file: /etc/holdfast/main.dsn     # this region's instance, and the application's database
     rds:
       instance: printapp-db-replica
       region: us-west-2
@@ -23,9 +24,20 @@ parameters:
 
 services:
   api: {lambda: {function: printapp-api, alias: live, region: us-west-2}}
-  worker: {lambda: {function: printapp-worker, region: us-west-2}}
-  assets: {s3: {bucket: printapp-assets-west, region: us-west-2}}
+  api-test: {lambda: {function: printapp-api-test, alias: live, region: us-west-2}}
+  assets: {s3: {bucket: printapp-assets-west, manifest: printapp-artifacts-west/assets.manifest, region: us-west-2}}
+  artifacts: {s3: {bucket: printapp-artifacts-west, region: us-west-2}}
   site: {cloudfront: {distribution: EDFDVBD6EXAMPLE}}
   spare-site: {cloudfront: {distribution: E2QWRUHAPOMQZL}}
   infrastructure:
     cloudformation: {stack: printapp, region: us-west-2, repository: /srv/infrastructure, template: printapp.yaml, revision: origin/main}
+
+# The application's own scripts.
+hooks:
+  deploy: {command: [env, AWS_REGION=us-west-2, npm, --prefix, /srv/printapp, run, "deploy:prod"], timeout: 20m}
+  # Versions of a function cannot be changed: this publishes the live one again, and points the alias at that.
+  restart-api: {command: [env, AWS_REGION=us-west-2, npm, --prefix, /srv/printapp, run, "restart:prod"], timeout: 3m}
+  smoke: {command: [sh, -c, 'npm --prefix /srv/printapp run test:smoke -- --url "$HOLDFAST_URL"'], timeout: 3m}
+  verify-integrity: {command: [sh, -c, 'cd /srv/printapp && npm test && npm run verify:data && npm run verify:integrations'], timeout: 30m}
+  # Fails if the last backup of the infrastructure's state is older than a day.
+  state-is-saved: {command: [npm, --prefix, /srv/printapp, run, "verify:state"]}

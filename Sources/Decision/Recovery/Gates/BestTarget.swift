@@ -123,6 +123,7 @@ extension Recovery {
         // (failure F11).
         let failing = agents.flatMap { $0.reports(on: application, subject: target) }
             .filter { $0.status == .down && state.plan.check($0.check)?.isAboutPrecautions != true }
+            .filter { state.plan.check($0.check)?.isOnlyForActive != true }
         let pages = failing.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
         return TargetState(
             region: target,

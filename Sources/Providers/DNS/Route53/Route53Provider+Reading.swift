@@ -45,13 +45,16 @@ extension Route53Provider {
         guard change.asked.map({ now - $0 >= Self.lookPause }) ?? true else {
             throw PortError(.conditionFailed, onItsWay)
         }
-        // After a failure of us-east-1 Route 53 may have forgotten a change. Then its records tell whether it was made.
+        // After a failure of us-east-1 Route 53 may have forgotten a change. It is sent again, on the same conditions.
         let answer = try await ask(service.change(change.id), unless: "NoSuchChange")
+        if answer.isEmpty, !change.changes.isEmpty, (try? await replace(change.changes)) != nil {
+            throw PortError(.conditionFailed, onItsWay)
+        }
         let isOver = answer.isEmpty || Route53.change(in: answer)?.isInSync == true
         try memory.withLock { memory throws(PortError) in
             // Another change may have been made meanwhile.
             guard memory.change?.id == change.id else { return }
-            memory.change = isOver ? nil : SentChange(id: change.id, asked: now)
+            memory.change = isOver ? nil : SentChange(id: change.id, changes: change.changes, asked: now)
             guard memory.change == nil else { throw PortError(.conditionFailed, onItsWay) }
         }
     }
@@ -128,7 +131,7 @@ extension Route53Provider {
 
     /// - Throws: ``PortError`` `.unavailable` for what can pass without a change of the plan, as new credentials can make it.
     /// Returns nothing for a refusal with that code.
-    private func ask(_ request: AWSRequest, unless code: String? = nil) async throws(PortError) -> [UInt8] {
+    func ask(_ request: AWSRequest, unless code: String? = nil) async throws(PortError) -> [UInt8] {
         do throws(AWSFailure) {
             return try await client.ask(
                 request,
@@ -226,7 +229,7 @@ struct Route53Records {
         return snapshot
     }
 
-    private static func values(of set: RecordSet, _ type: DNSRecordType) -> [String] {
+    static func values(of set: RecordSet, _ type: DNSRecordType) -> [String] {
         let alias = set.alias.flatMap { alias in name(of: alias.name).map { DNSAlias(name: $0, zone: alias.zone) } }
         return alias.map { [$0.description] } ?? set.values.map { type.canonical($0) ?? $0 }
     }

@@ -1,4 +1,5 @@
 import AWS
+import DNS
 import Domain
 import Foundation
 import HTTP
@@ -13,6 +14,7 @@ final class Route53Provider: DNSProvider {
     let settings: Route53Settings
     let service: Route53
     let client: AWSClient
+    let web = WebClient()
     let time: any TimeSource
     let memory = Mutex(Memory())
 
@@ -22,10 +24,12 @@ final class Route53Provider: DNSProvider {
         /// Our last change, until all name servers of Route 53 have it.
         var change: SentChange?
         var seen: SeenValues?
+        var steered: [ApplicationID: Route53Steering.Memory] = [:]
     }
 
     struct SentChange {
         let id: String
+        let changes: [DNSChange]
         /// When Route 53 was last asked about it.
         var asked: Instant?
     }
@@ -42,7 +46,7 @@ final class Route53Provider: DNSProvider {
         let environment = ProcessInfo.processInfo.environment
         let region = environment["AWS_REGION"] ?? environment["AWS_DEFAULT_REGION"] ?? ""
         service = Route53(for: region, endpoint: settings.endpoint)
-        client = AWSClient("route53", in: service.region, settings.credentials, trustFile: nil, over: WebClient())
+        client = AWSClient("route53", in: service.region, settings.credentials, trustFile: nil, over: web)
     }
 
     // MARK: Changing
@@ -54,7 +58,10 @@ final class Route53Provider: DNSProvider {
         var pause = Duration.milliseconds(500)
         let zone = try await zone()
         var batch = try await batch(for: changes)
-        while let refusal = try await send(service.change(in: zone, deleting: batch.old, creating: batch.new)) {
+        while let refusal = try await send(
+            service.change(in: zone, deleting: batch.old, creating: batch.new),
+            of: changes
+        ) {
             switch refusal.kind {
             case .busy:
                 let next = time.now.instant + pause
@@ -80,7 +87,7 @@ final class Route53Provider: DNSProvider {
     }
 
     /// - Returns: `nil` if the change was made.
-    private func send(_ request: AWSRequest) async throws(PortError) -> Route53Refusal? {
+    func send(_ request: AWSRequest, of changes: [DNSChange]) async throws(PortError) -> Route53Refusal? {
         let answer: WebAnswer?
         do throws(AWSFailure) {
             answer = try await client.send(request, longest: Self.longestAnswer, within: settings.timeout)
@@ -92,7 +99,7 @@ final class Route53Provider: DNSProvider {
         }
         guard answer.status == 200 else { return Route53Refusal(status: answer.status ?? 0, answer.body) }
         memory.withLock { memory in
-            memory.change = Route53.change(in: answer.body).map { SentChange(id: $0.id) }
+            memory.change = Route53.change(in: answer.body).map { SentChange(id: $0.id, changes: changes) }
             memory.seen = nil
         }
         return nil
@@ -114,7 +121,7 @@ final class Route53Provider: DNSProvider {
             }
             let (type, ttl) = (change.expected.key.type, change.ttl.components.seconds)
             old += standing.sets(at: id.name, type.rawValue)
-            new.append(RecordSet(at: id.name, change))
+            new.append(RecordSet(at: id.name, type, ttl: change.ttl, values: change.values))
             // The record sets of one name share its token.
             if tokens[id.tokenName] == nil { old += standing.sets(at: id.tokenName, "TXT") }
             let shortest = min(ttl, tokens[id.tokenName]?.ttl ?? ttl)
@@ -183,14 +190,13 @@ final class Route53Provider: DNSProvider {
 }
 
 extension RecordSet {
-    /// As the change wants it.
-    fileprivate init(at name: DNSName, _ change: DNSChange) {
-        let type = change.expected.key.type
-        if let alias = change.values.first.flatMap({ DNSAlias($0) }) {
+    /// With values as a plan writes them.
+    init(at name: DNSName, _ type: DNSRecordType, ttl: Duration, values: [String]) {
+        if let alias = values.first.flatMap({ DNSAlias($0) }) {
             self.init(name: "\(name)", type: type.rawValue, alias: Alias(of: "\(alias.name)", in: alias.zone))
         } else {
-            let values = Set(change.values.compactMap(type.canonical)).sorted()
-            self.init(name: "\(name)", type: type.rawValue, ttl: change.ttl.components.seconds, values: values)
+            let values = Set(values.compactMap(type.canonical)).sorted()
+            self.init(name: "\(name)", type: type.rawValue, ttl: ttl.components.seconds, values: values)
         }
     }
 }
@@ -222,6 +228,8 @@ struct Route53Settings: Hashable, Sendable {
     let credentials: AWSCredentialSource
     /// Another URL of the service, without a final slash.
     let endpoint: String?
+    /// Who tells where steered records lead; `nil` for the resolvers of this host.
+    let resolver: DNSServerAddress?
     /// How long one request may take.
     let timeout: Duration
 
@@ -249,6 +257,7 @@ struct Route53Settings: Hashable, Sendable {
         }
         credentials = file.map { .file($0, profile: profile ?? "default") } ?? .environment
         endpoint = try parameters.origin("endpoint")
+        resolver = try parameters.text("resolver").flatMap { DNSServerAddress($0) }
         timeout = try parameters.timeout(usually: Self.defaultTimeout)
     }
 }

@@ -40,6 +40,11 @@ struct CheckRule: LintRule {
             let message = "AWS does not show whether customers reach the region; write from: local"
             return [Finding(.error, .notRegional, at: path["from"], message)]
         }
+        guard check.isOnlyForActive != true || !check.from.contains(.vantage) else {
+            let message =
+                "other regions must be able to tell whether the standby is up; write from: local, or remove only_active"
+            return [Finding(.error, .notRegional, at: path["from"], message)]
+        }
         guard check.uses.kind?.findsItsRegion != true else { return [] }
         let use = LintUse(check.uses, check.with, at: path, templates: .check)
         let looksAtRegion = use.texts.contains { text, _ in

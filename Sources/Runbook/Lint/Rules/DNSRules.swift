@@ -1,6 +1,7 @@
 import Domain
 
 extension FindingCode {
+    package static let cannotSteer: FindingCode = "cannot-steer"
     package static let noRecords: FindingCode = "no-records"
     package static let noValue: FindingCode = "no-value"
     package static let wrongValue: FindingCode = "wrong-value"
@@ -194,6 +195,7 @@ struct DNSNameRule: LintRule {
 struct DNSProviderRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.plan.dns.compactMap { group in
+            if group.isSteered { return steering(of: group, context) }
             if group.uses.kind == .route53 { return changesInRegion(of: group, context) }
             guard let server = group.with.text("server").flatMap({ HostAndPort($0) }) else { return nil }
             let host = HostName.canonical(server.host)
@@ -204,8 +206,35 @@ struct DNSProviderRule: LintRule {
     /// Route 53 answers from everywhere, but takes changes in one region only.
     private func changesInRegion(of group: DNSGroup, _ context: LintContext) -> Finding? {
         guard context.servingRegions.contains(where: { $0.id == Self.route53Region }) else { return nil }
-        let message = "Route 53 takes changes in \(Self.route53Region) only; prepare failover records for its loss"
+        let message = "Route 53 takes changes in \(Self.route53Region) only; to survive its loss, write steered: true"
         return Finding(.note, .primaryInRegion, at: LintContext.dns[group.id]["uses"], message)
+    }
+
+    private func steering(of group: DNSGroup, _ context: LintContext) -> Finding? {
+        let regions = context.servingRegions.map(\.id)
+        let error: String? =
+            if regions.count != 2 || group.records.contains(where: { Set($0.values.keys) != Set(regions) }) {
+                "Route 53 fails over between two regions; give the records values for one active and one standby region"
+            } else if let name = regions.first(where: { $0.rawValue.wholeMatch(of: /[a-z]+(-[a-z]+)+-[0-9]+/) == nil })
+            {
+                "agents tell CloudWatch in the region of that name; call \(name) as AWS does, such as us-west-2"
+            } else if context.plan.fencing == .none {
+                "only agents that hold a lease know whether their region is active; write fencing: lease"
+            } else {
+                nil
+            }
+        let path = LintContext.dns[group.id]["with"]["steered"]
+        if let error { return Finding(.error, .cannotSteer, at: path, error) }
+        let steps = context.runbooks.flatMap { $0.steps(.dnsFailover) }.filter {
+            $0.step.action.with.text("record") == group.id.rawValue
+        }
+        guard let hasty = steps.first(where: { $0.step.longest < .seconds(240) }) else { return nil }
+        return Finding(
+            .warning,
+            .cannotSteer,
+            at: hasty.path,
+            "Route 53 needs minutes to follow the agents; write timeout: 5m"
+        )
     }
 
     private static let route53Region: RegionID = "us-east-1"

@@ -21,12 +21,16 @@ struct DrillRule: LintRule {
             let names = context.plan.scenarios.map(\.id.rawValue)
             return [.unknown(.unknownScenario, "scenario", drill.scenario.rawValue, among: names, at: path)]
         }
+        let lasting = context.plan.changes(of: drill).filter(\.staysForCustomers).map { change in
+            let message =
+                "its step \(change.what), and nothing undoes that; roll forward again, or drill it in a staging application"
+            return Finding(.warning, .notForDrills, at: path, message)
+        }
         if let bound = DrillBound(drill, of: context.plan) {
             let losses = lossyPromotions(in: runbook.scenario, context.plan)
-            return losses.map { Finding(.error, .notForDrills, at: path, $0) } + windowFindings(drill, bound)
+            return losses.map { Finding(.error, .notForDrills, at: path, $0) } + windowFindings(drill, bound) + lasting
         }
-        return obstacles(to: runbook).map { Finding(.error, .notForDrills, at: path, $0) }
-            + lastingChanges(in: runbook).map { Finding(.warning, .notForDrills, at: path, $0) }
+        return obstacles(to: runbook).map { Finding(.error, .notForDrills, at: path, $0) } + lasting
     }
 
     // MARK: Drills that move the application
@@ -72,28 +76,16 @@ struct DrillRule: LintRule {
         }
     }
 
-    /// Steps that change what customers get, and that nothing takes back.
-    private func lastingChanges(in runbook: LintRunbook) -> [String] {
-        runbook.steps.compactMap { step, _ in
-            guard case .service(let action)? = step.action.agentStep else { return nil }
-            switch action {
-            case .rollback, .moveAlias, .restore:
-                return
-                    "its step \(step.id) really runs \(action.rawValue), and nothing undoes it; drill it in a staging application"
-            case .restart, .invalidate, .manifest, .compare: return nil
-            }
-        }
-    }
-
     private func untried(_ context: LintContext) -> [Finding] {
         let drilled = Set(context.plan.drills.map(\.scenario))
         return context.runbooks.compactMap { runbook in
             guard !runbook.scenario.movesRegion, !drilled.contains(runbook.scenario.id) else { return nil }
-            let isHarmless = obstacles(to: runbook).isEmpty && lastingChanges(in: runbook).isEmpty
+            let isHarmless =
+                obstacles(to: runbook).isEmpty && !runbook.scenario.changes.contains(where: \.staysForCustomers)
             guard !runbook.scenario.when.verdicts.isEmpty else {
-                let drill = isHarmless ? "add it to drills, or " : ""
-                let message = "nothing starts this scenario; \(drill)write when: {verdict: …}"
-                return Finding(.warning, .neverStarts, at: runbook.path, message)
+                let message =
+                    "only people start this scenario, with holdfast run; for checks to start it, write when: {verdict: …}"
+                return Finding(.note, .neverStarts, at: runbook.path, message)
             }
             guard isHarmless else { return nil }
             let message = "no drill tests this scenario; add it to drills"

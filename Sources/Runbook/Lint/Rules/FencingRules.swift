@@ -142,7 +142,7 @@ extension CheckDefinition {
             }
             return CheckedPlace(host: host, port: port)
         case .dns, .hook, .postgres, .postgresReplication, .backup, .cloudWatchAlarm, .cloudWatchMetric,
-            .cloudWatchLogs, .cloudFront, .manifest, .bucket, .parameter, .cloudFormation, nil:
+            .cloudWatchLogs, .cloudFront, .manifest, .bucket, .parameter, .cloudFormation, .steering, nil:
             return nil
         }
     }

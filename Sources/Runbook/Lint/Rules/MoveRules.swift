@@ -163,9 +163,9 @@ extension LintRunbook {
 }
 
 extension LintContext {
-    /// Whether `holdfast switchover` or `holdfast failback` runs it.
+    /// Whether `holdfast switchover`, `holdfast failback` or a drill moves by it.
     fileprivate func isRunByPlannedMoves(_ scenario: Scenario) -> Bool {
-        ["switchover", "failback"].contains(scenario.id)
+        ["switchover", "failback"].contains(scenario.id) || isPlannedMove(scenario)
             || plan.scenario("switchover") == nil && plan.scenarios.first(where: \.movesRegion)?.id == scenario.id
     }
 

@@ -21,6 +21,21 @@ struct ObjectiveRule: LintRule {
         let failovers = context.runbooks.filter { $0.scenario.movesRegion && !context.isPlannedMove($0.scenario) }
         return objectives(context.plan.objectives) + rpo(failovers, context)
             + failovers.flatMap { bound(of: $0, context) }
+            + context.runbooks.compactMap { repair(by: $0, context.plan.objectives) }
+    }
+
+    private func repair(by runbook: LintRunbook, _ objectives: Objectives) -> Finding? {
+        let scenario = runbook.scenario
+        guard !scenario.movesRegion, !scenario.when.verdicts.isEmpty, let limit = objectives.maxTolerableDowntime else {
+            return nil
+        }
+        let longest = (scenario.when.standing ?? .zero) + RunbookBound(scenario.runbook.untilServed).longest
+        guard longest > limit else { return nil }
+        let message = """
+            in the worst case the repair takes \(longest.rounded), longer than the maximum tolerable downtime of \(limit.text); \
+            shorten the steps' time-outs and tries, so that people hear of it in time
+            """
+        return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
     }
 
     /// What a region wrote after its last report counts as lost, up to the end of the last lease that it may have
@@ -67,8 +82,23 @@ struct ObjectiveRule: LintRule {
             let message = "there is no upper bound for the time until this scenario moves the application"
             return [Finding(.note, .failoverBound, at: runbook.path, message)]
         }
-        let slow = rto(bound, runbook, plan.objectives) ?? rtoAfterPlannedStop(bound, runbook, plan.objectives)
-        return [Finding(.note, .failoverBound, at: runbook.path, text(bound))] + [slow].compactMap { $0 }
+        let slow =
+            rto(bound, runbook, plan.objectives) ?? rtoAfterPlannedStop(bound, runbook, plan.objectives)
+            ?? haste(bound, runbook, plan.objectives)
+        let rest = bound.timeForPeople(by: plan.objectives).map { "; that leaves people \($0.text) of the RTO" } ?? ""
+        return [Finding(.note, .failoverBound, at: runbook.path, text(bound) + rest)] + [slow].compactMap { $0 }
+    }
+
+    /// At night a person has to wake up, read and think.
+    private func haste(_ bound: RecoveryBound, _ runbook: LintRunbook, _ objectives: Objectives) -> Finding? {
+        guard let rto = objectives.rto, let rest = bound.timeForPeople(by: objectives),
+            rest < min(.seconds(600), rto / 4)
+        else { return nil }
+        let message = """
+            in the worst case people have only \(rest.text) to answer within the RTO of \(rto.text); shorten the steps' time-outs and \
+            tries, or write mode: automatic
+            """
+        return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
     }
 
     private func text(_ bound: RecoveryBound) -> String {

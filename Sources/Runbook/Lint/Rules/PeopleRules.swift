@@ -14,7 +14,29 @@ extension FindingCode {
 
 /// People must be told. (A channel without an address is a missing parameter.)
 struct CommunicationRule: LintRule {
-    func findings(in context: LintContext) -> [Finding] {
+    func findings(in context: LintContext) -> [Finding] { pages(context) + updates(context.plan.communications) }
+
+    private func updates(_ communications: Communications) -> [Finding] {
+        let names = communications.channels.filter { !communications.isForCustomers($0) }.map(\.id.rawValue)
+        let path = PlanPath.root["communications"]["updates_to"]
+        guard communications.updatesTo == nil || communications.updates != nil else {
+            return [
+                Finding(
+                    .warning,
+                    .silentChannel,
+                    at: path,
+                    "there are no updates; write how often, such as updates: 15m"
+                )
+            ]
+        }
+        return (communications.updatesTo ?? []).enumerated().filter { !names.contains($1.rawValue) }.map {
+            index,
+            name in
+            .unknown(.unknownContact, "channel for staff", name.rawValue, among: names, at: path[index])
+        }
+    }
+
+    private func pages(_ context: LintContext) -> [Finding] {
         let channels = context.plan.communications.staffChannels
         let pagers = channels.filter { $0.uses.kind != .log }
         guard pagers.isEmpty else { return sharedFate(of: pagers, context) }

@@ -116,24 +116,9 @@ struct FenceRule: LintRule {
             runbook.graph.upstream(of: promotion).isDisjoint(with: runbook.ends)
         else { return [] }
         let remedy =
-            isInsideDatabases(context)
-            ? """
-            begin a planned move only when the standby has everything: the fence ends the writes, but no step waits for the standby
-            """
-            : """
-            add a scenario switchover that begins with postgres.fence of the source and ends with its postgres.rejoin; on RDS, which \
-            refuses that step, the agents need a fence of kind: postgres
-            """
+            "add a scenario switchover that begins with postgres.fence of the source and ends with its postgres.rejoin"
         let message = "planned moves use this runbook too and may lose the last writes; \(remedy)"
         return [Finding(.warning, .unfencedMove, at: runbook.path["runbook"], message)]
-    }
-
-    /// Such a fence is for databases whose server no agent can stop.
-    private func isInsideDatabases(_ context: LintContext) -> Bool {
-        guard let agents = context.facts.agents else { return false }
-        return context.servingRegions.allSatisfy { region in
-            agents.contains { $0.region == region.id && $0.fence?.kind == "postgres" }
-        }
     }
 
     private func unfenced(in runbook: LintRunbook) -> [Finding] {

@@ -52,6 +52,7 @@ struct PositiveTimeRule: LintRule {
     private func communications(_ plan: Communications) -> [PlacedTime] {
         let path = PlanPath.root["communications"]
         return (plan.updates.map { [($0, path["updates"])] } ?? [])
+            + (plan.postMortem.map { [($0, path["post_mortem"])] } ?? [])
             + (plan.onCall.map { [($0.every, path["on_call"]["every"])] } ?? [])
             + plan.escalation.enumerated().map { ($1.after, path["escalation"][$0]["after"]) }
             + plan.announcements.compactMap { announcement in

@@ -1,0 +1,114 @@
+import AWS
+import Host
+import Synchronization
+
+/// Makes an earlier version of an object the newest one again, with its headers, tags, storage class, key and ACL.
+struct ObjectCopy {
+    let version: S3VersionPage.Version
+    let client: ContentClient
+    let acls: ObjectACLs
+
+    /// What was uploaded in parts is copied in the same parts. So S3 gives it the same tag, by which others see that it is the same, and
+    /// it may have more than 5 GB.
+    func run() async throws(AWSFailure) {
+        let (bucket, start) = (client.bucket, SystemTime().wall)
+        let description = try await client.ask(bucket.describing(version))
+        let own = S3Bucket.ownHeaders(in: description) + (try await acls.grants(of: version, by: client))
+        guard version.hasParts else {
+            _ = try await client.askWithPatience(bucket.copying(version, with: own), about: version.bytes)
+            return
+        }
+        let tags = try await client.ask(bucket.readingTags(of: version)).body
+        guard let headers = S3Upload.headers(of: version, description, tags: tags),
+            let first = description.header("content-length").flatMap({ Int64($0) })
+        else { throw AWSFailure("S3 does not describe version \(version.id)") }
+        let beginning = try await client.ask(S3Upload.beginning(version.key, in: bucket, headers + own)).body
+        guard let upload = S3Upload(of: version.key, in: bucket, beginning) else {
+            throw AWSFailure("the answer names no upload")
+        }
+        do throws(AWSFailure) {
+            let tags = try await copy(to: upload, by: max(first, version.bytes / Self.mostParts + 1))
+            try await client.complete(upload, of: tags, bytes: version.bytes, since: start)
+        } catch {
+            // What is left of it would cost money.
+            _ = try? await client.ask(upload.aborting)
+            throw error
+        }
+    }
+
+    /// - Parameters:
+    ///   - upload: takes the parts.
+    ///   - size: of each part but the last, in bytes.
+    /// - Returns: the tags of the parts.
+    /// - Throws: why a part is missing.
+    private func copy(to upload: S3Upload, by size: Int64) async throws(AWSFailure) -> [String] {
+        guard version.bytes > size else { return [try await copy(nil, as: 1, of: upload)] }
+        let starts = Array(stride(from: 0, to: version.bytes, by: Int(size)))
+        return try await withTaskGroup(of: Result<(Int, String), AWSFailure>.self) { group in
+            var tags = [String](repeating: "", count: starts.count)
+            func take(_ result: Result<(Int, String), AWSFailure>?) throws(AWSFailure) {
+                if let (index, tag) = try result?.get() { tags[index] = tag }
+            }
+            do throws(AWSFailure) {
+                for (index, start) in starts.enumerated() {
+                    if index >= ContentClient.mostAtOnce { try take(await group.next()) }
+                    group.addTask {
+                        do throws(AWSFailure) {
+                            let range = start..<min(start + size, version.bytes)
+                            let part = try await copy(range, as: index + 1, of: upload)
+                            return .success((index, part))
+                        } catch {
+                            return .failure(error)
+                        }
+                    }
+                }
+                while let result = await group.next() { try take(result) }
+                return Result<[String], AWSFailure>.success(tags)
+            } catch {
+                group.cancelAll()
+                return .failure(error)
+            }
+        }.get()
+    }
+
+    private func copy(
+        _ range: Range<Int64>?,
+        as part: Int,
+        of upload: S3Upload
+    ) async throws(AWSFailure) -> String {
+        let answer = try await client.askWithPatience(
+            upload.copying(version, range, as: part),
+            about: range.map { Int64($0.count) } ?? version.bytes
+        )
+        guard let tag = S3Upload.tag(ofCopy: answer) else { throw AWSFailure("the answer has no tag of part \(part)") }
+        return tag
+    }
+
+    /// S3 takes no more for one object.
+    private static let mostParts: Int64 = 10_000
+}
+
+/// Reads the ACLs of versions, so that a public object is public again. Where that is not allowed, objects are restored all the same.
+final class ObjectACLs: Sendable {
+    private let isRefused = Atomic(false)
+    private let print: @Sendable (String) -> Void
+
+    init(print: @escaping @Sendable (String) -> Void) { self.print = print }
+
+    func grants(of version: S3VersionPage.Version, by client: ContentClient) async throws(AWSFailure) -> [AWSRequest
+        .Pair]
+    {
+        guard !isRefused.load(ordering: .relaxed) else { return [] }
+        do throws(AWSFailure) {
+            return S3Bucket.grants(in: try await client.ask(client.bucket.readingACL(of: version)).body)
+        } catch {
+            guard error.code == "AccessDenied" else { throw error }
+            if !isRefused.exchange(true, ordering: .relaxed) {
+                print(
+                    "objects that were public by their own ACL come back private: allow s3:GetObjectVersionAcl and s3:PutObjectAcl"
+                )
+            }
+            return []
+        }
+    }
+}
