@@ -98,7 +98,7 @@ let package = Package(
             name: "holdfast",
             dependencies: [
                 "Domain", "Ports", "Commands", "LineTransport", "TLS", "Host", "StoreSQLite", "StoreEtcd",
-                "JournalFormat", "ConfigurationFile", signals,
+                "JournalFormat", "ConfigurationFile", "HTTP", nio, signals,
             ],
             linkerSettings: smallProgram
         ),
@@ -125,9 +125,11 @@ let package = Package(
             name: "Commands",
             dependencies: [
                 "Domain", "Runbook", "PlanFile", "Ports", "Cryptography", "YAML", "OperatorAPI", "AgentFile",
-                "ConfigurationFile", arguments,
+                "ConfigurationFile", "CPages", arguments,
             ]
         ),
+        // The console's style sheet and script, which the compiler puts into the program.
+        .target(name: "CPages", exclude: ["Pages"]),
 
         // File and wire.
         .target(name: "PlanFile", dependencies: ["Domain", "Runbook", "Ports", "YAML"]),

@@ -12,6 +12,8 @@ package final class WebServer: Sendable {
         package var method: String
         /// Path and query.
         package var target: String
+        /// By their names in small letters; the values of one name have a comma between them.
+        package var headers: [String: String] = [:]
         package var body: [UInt8] = []
     }
 
@@ -71,7 +73,12 @@ package final class WebServer: Sendable {
                     guard count <= mostConnections else { throw ChannelError.operationUnsupported }
                     let pipeline = channel.pipeline.syncOperations
                     if let tls { try pipeline.addHandler(TLSHandler(context: tls.current, role: .server)) }
-                    try pipeline.configureHTTPServerPipeline(withPipeliningAssistance: true, withErrorHandling: true)
+                    var limits = NIOHTTPDecoderLimitConfiguration()
+                    limits.maxHeaderListSize = longestHead
+                    try pipeline.configureHTTPServerPipeline(
+                        withEncoderConfiguration: .init(),
+                        withDecoderLimitConfiguration: limits
+                    )
                     try pipeline.addHandler(RequestHandler(longestBody: longestBody, answer: answer))
                 }
             }
@@ -85,6 +92,9 @@ package final class WebServer: Sendable {
             throw ListeningFailure(error)
         }
     }
+
+    /// Room for the cookies of other programs and proxies on the same host.
+    private static let longestHead = 64 * 1024
 
     package var port: Int { listener.localAddress?.port ?? 0 }
 
@@ -157,7 +167,13 @@ private final class RequestHandler: ChannelInboundHandler {
             body += bytes.readableBytesView
         case .end:
             guard let head else { return }
-            let request = WebServer.Request(method: head.method.rawValue, target: head.uri, body: body)
+            let headers = Dictionary(head.headers.map { ($0.name.lowercased(), $0.value) }) { "\($0), \($1)" }
+            let request = WebServer.Request(
+                method: head.method.rawValue,
+                target: head.uri,
+                headers: headers,
+                body: body
+            )
             answer(request, context.eventLoop).assumeIsolated().whenComplete { [self] result in
                 let reply = try? result.get()
                 respond(to: head, with: reply ?? WebServer.Reply(status: 500, body: "no answer\n"), context)

@@ -17,7 +17,8 @@ struct Holdfast {
             connect: { settings throws(PortError) in try ControllerLinks.all(settings) },
             openJournal: { path throws(PortError) in SQLiteJournal(path) },
             backups: BackupFiles(),
-            onHost: SecureShell.run
+            onHost: SecureShell.run,
+            desktop: Desktop(serve: HostDesktop.serve, open: HostDesktop.open)
         )
         let code = await code(of: CommandLineTool(commandEnvironment), for: Array(CommandLine.arguments.dropFirst()))
         exit(code)

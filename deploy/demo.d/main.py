@@ -9,10 +9,12 @@ import signal
 import sys
 import tempfile
 import threading
+import time
 from pathlib import Path
 
 from screen import Lines, Picture
 from story import GOAL, Story
+from window import Window
 from world.programs import NEEDS_PROGRAMS, Failure
 from world.world import World
 
@@ -20,6 +22,7 @@ from world.world import World
 def once(story, output):
     """The whole story by itself; whether all went as it must."""
     story.prepare()
+    story.say(f"to watch it: {Window(story.world).console.address}")
     facts = {"failover": story.fail(), "heal": story.heal(), "switchback": story.switch_over()}
     watch = story.world.writers
     facts["one_writer"] = {"polls": watch.polls, "period_ms": round(watch.period * 1000),
@@ -53,10 +56,20 @@ def interactive(story, picture):
     acts = queue.Queue()
     state = {"doing": "preparing", "failure": None}
 
+    def fail_for_the_visitor():
+        """After a look at how it was, unless a key was pressed first."""
+        time.sleep(4)
+        if story.outage_began is None:
+            acts.put(("failing", story.fail))
+
     def work():
         """One thread for all acts: what it starts lives as long as it does."""
         try:
             story.prepare()
+            window = Window(story.world)
+            picture.address = [*window.console.before, window.console.address]
+            window.when_seen(fail_for_the_visitor)
+            window.open()
             while True:
                 state["doing"] = ""
                 name, act = acts.get()

@@ -36,6 +36,8 @@ class Picture:
 
     def __init__(self):
         self.lines = []
+        # How a browser gets to the console.
+        self.address = []
         self.saved = termios.tcgetattr(sys.stdin)
 
     def __enter__(self):
@@ -78,7 +80,11 @@ class Picture:
         rows += ["", f"  {NAME} is {', '.join(answer.addresses) or '-'}, TTL {answer.ttl} s"]
         now = time.time()
         rates = story.customers.success(now - (columns - 16) * BUCKET, now - BUCKET)
-        return rows + [f"  customers  {paint(sparkline(rates), 'spark', True)}", ""]
+        rows += [f"  customers  {paint(sparkline(rates), 'spark', True)}", ""]
+        if self.address:
+            rows.append(paint("  In a browser:", "dim", True))
+        # The screen does not break lines.
+        return rows + [line[start:start + columns] for line in self.address for start in range(0, len(line), columns)] + [""]
 
     def region(self, story, region):
         state = story.status.region(region.name)

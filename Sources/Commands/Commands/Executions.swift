@@ -211,12 +211,12 @@ enum ExecutionText {
         return step.details.isEmpty ? StyledText(needs.isEmpty ? "" : "after \(needs)", .faint) : step.details
     }
 
-    private static func move(of execution: ExecutionView) -> String {
+    static func move(of execution: ExecutionView) -> String {
         execution.source == execution.target
             ? "in \(execution.source)" : "\(execution.source) → \(execution.target)"
     }
 
-    private static func state(of execution: ExecutionView) -> StyledText {
+    static func state(of execution: ExecutionView) -> StyledText {
         execution.outcome?.text ?? openState(of: execution)
     }
 

@@ -174,7 +174,7 @@ enum IncidentText {
         return incident.applications.isEmpty ? nil : incident.applications.names
     }
 
-    private static func state(of incident: IncidentView) -> StyledText {
+    static func state(of incident: IncidentView) -> StyledText {
         if incident.resolvedAt != nil { return StyledText("resolved", .good) }
         if let commander = incident.commander, commander != incident.acknowledgedBy {
             return StyledText("led by \(commander)", .warning)

@@ -2,8 +2,34 @@ import ArgumentParser
 import Domain
 import OperatorAPI
 
+/// A command that moves an application to another region.
+protocol MoveCommand: RunnableCommand {
+    static var kind: MoveOrder.Kind { get }
+    var options: MoveOptions { get }
+}
+
+extension MoveCommand {
+    var output: OutputOptions { options.output }
+
+    var move: MoveOrder {
+        MoveOrder(
+            kind: Self.kind,
+            application: options.application,
+            target: options.to,
+            reason: options.reason.reason,
+            acceptedLoss: options.acceptLoss?.duration,
+            overrides: options.overrides.flatMap(\.gates),
+            dryRun: options.dryRun
+        )
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try await options.run(move, in: environment)
+    }
+}
+
 /// `holdfast failover`.
-struct FailoverCommand: RunnableCommand {
+struct FailoverCommand: MoveCommand {
     static let configuration = CommandConfiguration(
         commandName: "failover",
         abstract: "Moves an application away from a region that has failed.",
@@ -20,15 +46,11 @@ struct FailoverCommand: RunnableCommand {
 
     @OptionGroup var options: MoveOptions
 
-    var output: OutputOptions { options.output }
-
-    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        try await options.run(.failover, in: environment)
-    }
+    static let kind = MoveOrder.Kind.failover
 }
 
 /// `holdfast switchover`.
-struct SwitchoverCommand: RunnableCommand {
+struct SwitchoverCommand: MoveCommand {
     static let configuration = CommandConfiguration(
         commandName: "switchover",
         abstract: "Moves an application between two healthy regions, for example for maintenance.",
@@ -44,15 +66,11 @@ struct SwitchoverCommand: RunnableCommand {
 
     @OptionGroup var options: MoveOptions
 
-    var output: OutputOptions { options.output }
-
-    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        try await options.run(.switchover, in: environment)
-    }
+    static let kind = MoveOrder.Kind.switchover
 }
 
 /// `holdfast failback`.
-struct FailbackCommand: RunnableCommand {
+struct FailbackCommand: MoveCommand {
     static let configuration = CommandConfiguration(
         commandName: "failback",
         abstract: "Moves an application back to its home region.",
@@ -67,11 +85,7 @@ struct FailbackCommand: RunnableCommand {
 
     @OptionGroup var options: MoveOptions
 
-    var output: OutputOptions { options.output }
-
-    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        try await options.run(.failback, in: environment)
-    }
+    static let kind = MoveOrder.Kind.failback
 }
 
 /// What every move needs, and how it goes on after it was ordered.
@@ -112,30 +126,21 @@ struct MoveOptions: ParsableArguments {
         throw ValidationError("\(first) is one word too many; write --to REGION for the region to move to")
     }
 
-    func run(_ kind: MoveOrder.Kind, in environment: CommandEnvironment) async throws(CommandFailure) {
+    func run(_ order: MoveOrder, in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
-        let answer = try await order(kind, from: cluster, in: environment)
+        let answer = try await send(order, to: cluster, in: environment)
         guard case .move(let move) = answer.body else { throw .otherVersion }
         if output.output == .text { environment.print(MoveText.lines(move)) }
         guard follow, !dryRun else { return try output.confirm(answer, in: environment) }
-        try await output.follow(move, orderedAs: kind, answer, from: cluster, in: environment)
+        try await output.follow(move, orderedAs: order.kind, answer, from: cluster, in: environment)
     }
 
     /// A denied move shows what it would have been: the denials are the answer.
-    private func order(
-        _ kind: MoveOrder.Kind,
-        from cluster: Cluster,
+    private func send(
+        _ order: MoveOrder,
+        to cluster: Cluster,
         in environment: CommandEnvironment
     ) async throws(CommandFailure) -> OperatorAnswer {
-        let order = MoveOrder(
-            kind: kind,
-            application: application,
-            target: to,
-            reason: reason.reason,
-            acceptedLoss: acceptLoss?.duration,
-            overrides: overrides.flatMap(\.gates),
-            dryRun: dryRun
-        )
         do throws(CommandFailure) {
             return try await cluster.send(.move(order))
         } catch {
@@ -172,7 +177,7 @@ extension OutputOptions {
 }
 
 /// A move, or what would be moved, as lines.
-private enum MoveText {
+enum MoveText {
     static func lines(_ move: MoveView) -> [StyledText] {
         let target = move.target?.rawValue ?? "nowhere"
         let title =

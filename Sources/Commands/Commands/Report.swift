@@ -37,12 +37,27 @@ struct ReportCommand: RunnableCommand {
                 environment
             )
         }
-        let end = view.resolvedAt ?? environment.time.now.wall
+        let report = try await IncidentReport(of: view, from: cluster, at: environment.now)
+        try write(html ? report.document.html : report.document.markdown, environment)
+    }
+
+    private func write(_ text: String, _ environment: CommandEnvironment) throws(CommandFailure) {
+        switch output.output {
+        case .text: environment.terminal.write(text)
+        case .json: environment.terminal.write(try JSONText.text(of: ["document": text]) + "\n")
+        }
+    }
+}
+
+extension IncidentReport {
+    /// Asks the controllers for all that belongs to the incident.
+    init(of view: IncidentView, from cluster: Cluster, at now: Timestamp) async throws(CommandFailure) {
+        let end = view.resolvedAt ?? now
         let executions = try await cluster.ask(.executions).filter { execution in
             guard let start = execution.startedAt, view.applications.contains(execution.application) else {
                 return false
             }
-            return execution.incident.map { $0 == incident }
+            return execution.incident.map { $0 == view.id }
                 ?? (execution.kind != .drill && view.openedAt <= start && start <= end)
         }
         var printed: [ExecutionID: [OutputLine]] = [:]
@@ -55,7 +70,7 @@ struct ReportCommand: RunnableCommand {
         }
         let status = try await cluster.ask(.status)
         let actions = try await cluster.ask(.followUps(includeDone: true)).actions.filter { $0.incident == view.id }
-        let report = IncidentReport(
+        self.init(
             incident: view,
             executions: executions.sorted { ($0.startedAt?.milliseconds ?? 0) < ($1.startedAt?.milliseconds ?? 0) },
             output: printed,
@@ -63,13 +78,5 @@ struct ReportCommand: RunnableCommand {
             applications: status.applications.filter { view.applications.contains($0.application) },
             actions: actions
         )
-        try write(html ? report.document.html : report.document.markdown, environment)
-    }
-
-    private func write(_ text: String, _ environment: CommandEnvironment) throws(CommandFailure) {
-        switch output.output {
-        case .text: environment.terminal.write(text)
-        case .json: environment.terminal.write(try JSONText.text(of: ["document": text]) + "\n")
-        }
     }
 }

@@ -90,6 +90,26 @@ final class Cluster: Sendable {
         return (view, failure)
     }
 
+    /// The status as one controller sees it; no other is asked. One that has a leader is the first to be asked from now on.
+    func status(at address: String) async -> Result<StatusView, CommandFailure> {
+        guard let link = links.first(where: { $0.address == address }) ?? reach(address) else {
+            return .failure(CommandFailure(.usage, "\(address) is no address of a controller"))
+        }
+        do throws(PortError) {
+            let answer = try read(
+                try await link.ask(try Self.body(of: .status), patience: Self.shortPatience),
+                from: link
+            )
+            if answer.outcome == .done { preferred.withLock { $0 = link } }
+            guard case .status(let view) = answer.body else {
+                return .failure(CommandFailure(answer.outcome, answer.message))
+            }
+            return .success(view)
+        } catch {
+            return .failure(CommandFailure(error))
+        }
+    }
+
     private func tryInTurn(_ command: OperatorCommand) async -> Result<OperatorAnswer, CommandFailure> {
         var route = OperatorRoute(links, first: preferred.withLock { $0 })
         var reasons: [String] = []

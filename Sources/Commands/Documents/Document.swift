@@ -105,11 +105,14 @@ extension Document {
             @media print { h2, h3, h4 { break-after: avoid } tr, svg { break-inside: avoid } }
             </style>
             <h1>\(title)</h1>
-            \(blocks.map(Self.html).joined(separator: "\n"))
+            \(body)
             </html>
 
             """
     }
+
+    /// The HTML of all below the title.
+    var body: String { blocks.map(Self.html).joined(separator: "\n") }
 
     private static func html(_ block: Block) -> String {
         switch block {
@@ -137,7 +140,17 @@ extension Document {
     private static func inLines(_ text: String) -> String { inHTML(text).replacing("\n", with: "<br>") }
 
     static func inHTML(_ text: String) -> String {
-        text.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;")
-            .replacing("\"", with: "&quot;")
+        var escaped = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "&": escaped += "&amp;"
+            case "<": escaped += "&lt;"
+            case ">": escaped += "&gt;"
+            case "\"": escaped += "&quot;"
+            case "\n", "\r", "\t": escaped.unicodeScalars.append(scalar)
+            case _: escaped.unicodeScalars.append(StyledText.isControl(scalar) ? "\u{FFFD}" : scalar)
+            }
+        }
+        return escaped
     }
 }

@@ -13,6 +13,7 @@ package struct CommandEnvironment: Sendable {
     package var openJournal: @Sendable (_ dataDirectory: String) throws(PortError) -> any StoppedJournal
     package var backups: any Backups
     package var onHost: OnHost
+    package var desktop: Desktop
 
     /// Runs a shell script as root on a host.
     package typealias OnHost = @Sendable (_ host: String, _ script: String) async -> HostAnswer
@@ -24,7 +25,8 @@ package struct CommandEnvironment: Sendable {
         connect: @escaping @Sendable (ConnectionSettings) throws(PortError) -> [any OperatorLink],
         openJournal: @escaping @Sendable (_ dataDirectory: String) throws(PortError) -> any StoppedJournal,
         backups: any Backups,
-        onHost: @escaping OnHost
+        onHost: @escaping OnHost,
+        desktop: Desktop
     ) {
         self.variables = variables
         self.time = time
@@ -33,6 +35,7 @@ package struct CommandEnvironment: Sendable {
         self.openJournal = openJournal
         self.backups = backups
         self.onHost = onHost
+        self.desktop = desktop
     }
 
     /// https://no-color.org: any value but the empty one.

@@ -116,7 +116,7 @@ struct HoldfastCommand: ParsableCommand {
             CommandGroup(
                 name: "See",
                 subcommands: [
-                    StatusCommand.self, ReadyCommand.self, ExplainCommand.self, AgentsCommand.self,
+                    StatusCommand.self, ConsoleCommand.self, ReadyCommand.self, ExplainCommand.self, AgentsCommand.self,
                     ObjectivesCommand.self,
                     ControllersCommand.self, JournalCommand.self,
                 ]

@@ -35,6 +35,10 @@ struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
 
     static func += (left: inout StyledText, right: StyledText) { left.pieces += right.pieces }
 
+    func mapPieces<Result>(_ transform: (String, Ink) -> Result) -> [Result] {
+        pieces.map { transform($0.text, $0.ink) }
+    }
+
     /// With spaces at the end up to a width.
     func padded(to width: Int) -> StyledText {
         self + StyledText(String(repeating: " ", count: max(0, width - self.width)))
@@ -88,8 +92,12 @@ struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
         return String(visible)
     }
 
-    private static func isControl(_ scalar: Unicode.Scalar) -> Bool {
-        scalar.value < 0x20 || (0x7F...0x9F).contains(scalar.value)
+    /// Also those that turn the direction of what follows, and so make a line read as another (Unicode, UAX 9).
+    static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar.value {
+        case ..<0x20, 0x7F...0x9F, 0x202A...0x202E, 0x2066...0x2069: true
+        case _: false
+        }
     }
 }
 

@@ -36,8 +36,12 @@ package struct Briefing: Hashable, Codable, Sendable {
         package var text: String
         /// `nil` where there is nothing to type, as for waiting.
         package var command: String?
+        /// The writes that it would lose at most, as far as its text has that figure; `nil` from controllers before this key.
+        package var loss: Duration?
 
-        package init(_ text: String, command: String? = nil) { (self.text, self.command) = (text, command) }
+        package init(_ text: String, command: String? = nil, loss: Duration? = nil) {
+            (self.text, self.command, self.loss) = (text, command, loss)
+        }
     }
 
     /// One whole command.

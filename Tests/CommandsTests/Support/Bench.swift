@@ -71,7 +71,8 @@ final class Bench: Sendable {
             },
             openJournal: { _ in journal },
             backups: backups,
-            onHost: hosts
+            onHost: hosts,
+            desktop: Desktop(serve: { port, _ in port }, open: { _ in })
         )
     }
 

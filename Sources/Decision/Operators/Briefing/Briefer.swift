@@ -98,13 +98,13 @@ struct Briefer {
         let questions = cluster.questions.values.map(\.question).filter { $0.application == application }
         let drill = cluster.openDrill(of: application)?.id
         for question in questions.sorted(by: { $0.id < $1.id }) {
-            guard let (yes, no) = sides(of: question, besides: drill) else { continue }
+            guard let (yes, no, loss) = sides(of: question, besides: drill) else { continue }
             let approval = "holdfast approve \(question.id)"
             var briefing = make(.action, "it waits for your answer", next: Briefing.Next("to say yes", approval))
             briefing.waitsFor = "your answer: \(question.text)"
             briefing.choices = [
                 Briefing.Choice("no: \(no)", command: "holdfast reject \(question.id) --reason …"),
-                Briefing.Choice("yes: \(yes)", command: approval),
+                Briefing.Choice("yes: \(yes)", command: approval, loss: loss),
             ]
             return briefing
         }
@@ -321,7 +321,9 @@ struct Briefer {
         var briefing = briefing
         briefing.next.command = briefing.next.command.withReason(outage)
         briefing.wrong = briefing.wrong.map { $0.withReason(outage) }
-        briefing.choices = briefing.choices.map { Briefing.Choice($0.text, command: $0.command?.withReason(outage)) }
+        briefing.choices = briefing.choices.map {
+            Briefing.Choice($0.text, command: $0.command?.withReason(outage), loss: $0.loss)
+        }
         return briefing
     }
 

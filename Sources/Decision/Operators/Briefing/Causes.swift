@@ -111,6 +111,11 @@ extension Briefer {
         cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 < Self.newsFor } ?? false
     }
 
+    /// What a move loses, in the words of its incident.
+    func loss(of header: ExecutionHeader) -> String? {
+        header.incident.flatMap { cluster.incidents[$0]?.loss(ofMoving: application, to: header.target) }
+    }
+
     private var deedsOfRunbook: [Briefing.Deed] {
         guard let run = (cluster.openRecovery(of: application) ?? cluster.presentMove(of: state))?.state,
             let start = run.startedAt, run.endedAt.map({ now.wall - $0 < Self.newsFor }) ?? true
@@ -119,7 +124,7 @@ extension Briefer {
         let cause = (header.isMove ? state.movedBy : header.preparing).map { " (\($0.summary))" } ?? ""
         let what =
             header.isMove ? "\(header.source) was fenced, and the move to \(header.target)" : header.scenario.rawValue
-        let loss = header.incident.flatMap { cluster.incidents[$0]?.loss(ofMoving: application, to: header.target) }
+        let loss = loss(of: header)
         let beginning = Briefing.Deed(at: start, "\(what) began\(cause)\(loss.map { ", and \($0)" } ?? "")")
         if case .ended(let outcome, _) = run.phase, let end = run.endedAt {
             return [

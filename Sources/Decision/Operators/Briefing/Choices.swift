@@ -36,7 +36,7 @@ extension Briefer {
         }
         briefing.choices = [
             Briefing.Choice("repair \(active), or wait for it: nothing is lost, and the trouble lasts until then"),
-            Briefing.Choice(text, command: going.command),
+            Briefing.Choice(text, command: going.command, loss: recovery.loss(in: target, state)?.loss),
         ]
         // A wrong failover is worse than a late one: people look first where customers may be served, or any amount may be lost.
         if gates == [.dataLoss], recovery.loss(in: target, state) == nil {
@@ -108,15 +108,19 @@ extension Briefer {
     }
 
     /// What yes and no do; `nil` for a question that no recovery waits for.
-    func sides(of question: Question, besides drill: ExecutionID?) -> (yes: String, no: String)? {
+    func sides(of question: Question, besides drill: ExecutionID?) -> (yes: String, no: String, loss: Duration?)? {
         switch question.subject {
         case .scenario(let scenario, let target):
             let yes = target == active ? "\(scenario) runs in \(active)" : cost(ofMovingTo: target)
-            return (yes, "nothing is lost, and the trouble lasts until \(active) is repaired")
+            let loss = target == active ? nil : recovery.loss(in: target, state)?.loss
+            return (yes, "nothing is lost, and the trouble lasts until \(active) is repaired", loss)
         case .step(let execution, let step):
             guard execution != drill else { return nil }
             let rest = service == .served ? "" : ", and the trouble lasts until a person decides otherwise"
-            return ("\(execution) goes on", "the step \(step) fails\(rest)")
+            let loss = cluster.executions[execution].flatMap { self.loss(of: $0.state.header) }
+            return (
+                "\(execution) goes on\(loss.map { "; the move \($0)" } ?? "")", "the step \(step) fails\(rest)", nil
+            )
         case .announcement, .drill: return nil
         }
     }

@@ -1,0 +1,112 @@
+// Keeps a page of the console fresh. Every page is whole without this script, and has no model here: it is fetched again each second,
+// and what differs is changed in place, so that focus, selection and typed text stay.
+
+const period = 1000
+const staleAfter = 6000
+// A button that has only just appeared was not the one that the finger aimed at.
+const armedAfter = 700
+
+let newsAt = Date.now()
+let isLeaving = false
+
+function patch(old, fresh) {
+  if (old.nodeType !== Node.ELEMENT_NODE) {
+    if (old.data !== fresh.data) old.data = fresh.data
+    return
+  }
+  if (old.isEqualNode(fresh)) return
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name)
+  for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value)
+  patchChildren(old, fresh)
+}
+
+// A part with an id is that part wherever it stands; others are paired in their order.
+function patchChildren(old, fresh) {
+  const kind = node => `${node.nodeName}#${node.id ?? ''}`
+  const left = new Map()
+  for (const node of [...old.childNodes].reverse()) left.set(kind(node), (left.get(kind(node)) ?? []).concat(node))
+  const pairs = [...fresh.childNodes].map(node => [left.get(kind(node))?.pop(), node])
+  for (const nodes of left.values()) for (const node of nodes) node.remove()
+  let place = old.firstChild
+  for (const [own, node] of pairs) {
+    if (own) patch(own, node)
+    else arm(node)
+    if (own && own === place) place = place.nextSibling
+    else old.insertBefore(own ?? node, place)
+  }
+}
+
+function arm(part) {
+  for (const button of part.querySelectorAll?.('button:enabled') ?? []) {
+    button.disabled = true
+    setTimeout(() => { button.disabled = false }, armedAfter)
+  }
+}
+
+async function refresh() {
+  const began = Date.now()
+  const answer = await fetch(location.href, { signal: AbortSignal.timeout(staleAfter) })
+  const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
+  if (isLeaving) return
+  // Without its facts a page still says on top why it has none.
+  for (const id of answer.ok ? ['top', 'main'] : answer.status === 503 ? ['alarm'] : []) {
+    patch(document.getElementById(id), page.getElementById(id))
+  }
+  if (!answer.ok) return
+  document.title = page.title
+  newsAt = began
+}
+
+function showAge() {
+  const seconds = Math.floor((Date.now() - newsAt) / 1000)
+  const gone = document.getElementById('gone')
+  gone.hidden = Date.now() - newsAt < staleAfter
+  if (gone.hidden) return
+  gone.querySelector('.age').textContent = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m`
+  gone.querySelector('time').textContent = `${new Date(newsAt).toISOString().slice(11, 19)}Z`
+  document.title = 'No news – Holdfast'
+  for (const button of document.querySelectorAll('form[method=post] button')) button.disabled = true
+}
+
+async function follow() {
+  setInterval(showAge, period / 4)
+  document.addEventListener('visibilitychange', showAge)
+  for (;;) {
+    await new Promise(done => setTimeout(done, period))
+    // The age of the page tells of a failure.
+    await refresh().catch(() => {})
+    showAge()
+  }
+}
+
+function signIn(form) {
+  const code = location.hash.slice(1)
+  if (!code) return
+  history.replaceState(null, '', location.pathname)
+  form.elements.code.value = code
+  form.submit()
+}
+
+function takeKeys() {
+  let before = ''
+  document.addEventListener('keydown', event => {
+    if (event.target.matches('input, textarea') || event.ctrlKey || event.metaKey || event.altKey) return
+    const target = document.querySelector(`[data-keys="${CSS.escape(before === 'g' ? `g ${event.key}` : event.key)}"]`)
+    before = event.key
+    if (!target) return
+    event.preventDefault()
+    target.focus()
+    target.click()
+  })
+}
+
+// A second press sends the same form again, which the console carries out once.
+document.addEventListener('submit', () => { isLeaving = true })
+addEventListener('pageshow', () => { isLeaving = false })
+takeKeys()
+const entrance = document.getElementById('sign-in')
+if (entrance) {
+  signIn(entrance)
+  addEventListener('hashchange', () => signIn(entrance))
+} else if (location.hash.length > 60) history.replaceState(null, '', location.pathname)
+if (document.getElementById('gone')) follow()

@@ -1,0 +1,159 @@
+import CPages
+import Domain
+import OperatorAPI
+
+/// Answers a browser: lets it in, finds the page, and passes on what is pressed.
+final class Console: Sendable {
+    let entrance: Entrance
+    private let cluster: Cluster
+    private let environment: CommandEnvironment
+    private let lookout: Lookout
+    private let desk: OrderDesk
+
+    init(_ cluster: Cluster, in environment: CommandEnvironment) {
+        self.cluster = cluster
+        self.environment = environment
+        entrance = Entrance(time: environment.time)
+        lookout = Lookout(cluster, in: environment)
+        desk = OrderDesk(cluster, lookout, in: environment)
+    }
+
+    func answer(_ request: PageRequest) async -> PageReply {
+        var reply = if let refusal = await entrance.refusal(of: request) { refusal } else { await route(request) }
+        reply.headers.merge(Self.guards) { own, _ in own }
+        return reply
+    }
+
+    private func route(_ request: PageRequest) async -> PageReply {
+        let (path, isPost) = (Array(request.path.dropFirst()), request.method == "POST")
+        let places = Places(folder: entrance.folder)
+        switch path {
+        case ["console.css"]: return Self.file(String(cString: holdfast_console_style()), "text/css")
+        case ["live.js"]: return Self.file(String(cString: holdfast_console_script()), "text/javascript")
+        case ["sign-in"] where isPost: return await signIn(request, places)
+        case _: break
+        }
+        guard let session = await entrance.session(of: request) else { return Page.signIn(places).reply(401, places) }
+        var view = Viewpoint(places: places, token: session.token, here: places.place(path))
+        guard !isPost else {
+            guard path == ["order"], Entrance.same(request.fields["token"], session.token) else {
+                return .text(403, "this form is not one of the console's own; nothing was done")
+            }
+            return await order(request.fields, view)
+        }
+        view.sight = await lookout.sight()
+        if let key = request.fields["said"] { view.press = await desk.press(key) }
+        return await show(path, request.fields, view)
+    }
+
+    private func signIn(_ request: PageRequest, _ places: Places) async -> PageReply {
+        switch await entrance.signIn(with: request.fields["code"] ?? "") {
+        case .admitted(let cookie):
+            var reply = PageReply.seeOther(places.overview)
+            reply.headers["set-cookie"] = cookie
+            return reply
+        case .wrongCode: return Page.signIn(places, "That address is wrong, or was used already.").reply(401, places)
+        case .tooMany: return Page.signIn(places, "Too many wrong addresses: wait a minute.").reply(429, places)
+        }
+    }
+
+    // MARK: Pages
+
+    private func show(_ path: [String], _ fields: [String: String], _ view: Viewpoint) async -> PageReply {
+        let limit = Duration.seconds(path.count > 2 ? 20 : 3)
+        let reply = await environment.result(within: limit) { [self] in
+            do throws(CommandFailure) { return try await find(path, fields, view) } catch {
+                guard error.outcome == .noQuorumOrLeader else {
+                    let status = error.outcome == .usage ? 404 : error.outcome == .refused ? 409 : 502
+                    let way = view.link("To the applications", to: view.places.overview)
+                    return Page.trouble("This cannot be shown", error.message, way: way).reply(status, view)
+                }
+                return Page.waiting(error.message).reply(503, view)
+            }
+        }
+        return reply ?? Page.waiting("They take long to answer.").reply(503, view)
+    }
+
+    private func find(
+        _ path: [String],
+        _ fields: [String: String],
+        _ view: Viewpoint
+    ) async throws(CommandFailure) -> PageReply {
+        guard let status = view.sight.status else { throw CommandFailure(.noQuorumOrLeader, "None has answered yet.") }
+        let name = path.dropFirst().first ?? ""
+        let page: Page
+        switch (path.first, path.count) {
+        case (nil, _) where status.applications.count != 1:
+            page = OverviewPage(status: status, find: fields["find"] ?? "", view: view).page
+        case (nil, _), ("applications", 2):
+            guard
+                let application = status.applications.first(where: { path.isEmpty || $0.application.rawValue == name })
+            else { throw .unknown(ApplicationID(name), among: status.applications.map(\.application)) }
+            page = ApplicationPage(application: application, status: status, view: view).page
+        case ("regions", 2):
+            let explanation = try await cluster.ask(.explain(RegionID(name)))
+            page = .region(explanation, of: fields["application"].map { ApplicationID($0) }, view)
+        case ("executions", 2):
+            page = .execution(try await cluster.ask(.execution(ExecutionID(name), outputFrom: 0)), view)
+        case ("incidents", 1): page = .incidents(try await cluster.ask(.incidents(includeResolved: true)), view)
+        case ("incidents", 2): page = .incident(try await cluster.ask(.incident(IncidentID(name))), view)
+        case ("incidents", 3) where ["report", "report.md", "report.html"].contains(path[2]):
+            return try await report(IncidentID(name), as: path[2], view)
+        case ("confirm", 1):
+            let order = try ConsoleOrder(fields["order"] ?? "")
+            var dryRun: MoveView?
+            if let move = order.move { dryRun = try await cluster.dryRun(move) }
+            page = ConfirmationPage(order: order, dryRun: dryRun, back: fields["back"], view: view).page
+        case _: throw CommandFailure(.usage, "There is no such page.")
+        }
+        return page.reply(200, view)
+    }
+
+    private func report(_ id: IncidentID, as file: String, _ view: Viewpoint) async throws(CommandFailure) -> PageReply
+    {
+        let incident = try await cluster.ask(.incident(id))
+        let document = try await IncidentReport(of: incident, from: cluster, at: environment.now).document
+        guard file != "report" else { return Page.report(document, of: id, view).reply(200, view) }
+        var reply = Self.file(file == "report.md" ? document.markdown : document.html, "text/plain")
+        reply.headers["content-disposition"] = "attachment; filename=\(Places.encoded(id.rawValue))-\(file)"
+        return reply
+    }
+
+    // MARK: Orders
+
+    private func order(_ fields: [String: String], _ viewpoint: Viewpoint) async -> PageReply {
+        var view = viewpoint
+        view.here = view.places.own(fields["back"])
+        let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
+        var (status, complaint) = (400, "The form is incomplete")
+        do throws(CommandFailure) {
+            let order = try ConsoleOrder(fields["order"] ?? "", written: written)
+            if let key = fields["key"], key.count == 64 {
+                let outcome = await desk.take(order, key: key, seen: SeenLoss(field: fields["seen"]))
+                guard case .heldBack(let why) = outcome else {
+                    return .seeOther("\(view.here)?said=\(Places.encoded(key))")
+                }
+                (status, complaint) = (409, why)
+            }
+        } catch {
+            complaint = error.message
+        }
+        view.sight = await lookout.sight()
+        let way = view.link("Look again", to: view.here)
+        return Page.trouble("Nothing was done", "\(complaint).", way: way).reply(status, view)
+    }
+
+    private static func file(_ text: String, _ type: String) -> PageReply {
+        PageReply(status: 200, type: "\(type); charset=utf-8", body: text)
+    }
+
+    /// With `no-referrer` browsers would not name the origin of a form.
+    private static let guards = [
+        "content-security-policy": """
+        default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; form-action 'self'; \
+        frame-ancestors 'none'; base-uri 'none'
+        """,
+        "referrer-policy": "same-origin", "x-content-type-options": "nosniff",
+        "cross-origin-resource-policy": "same-origin", "cross-origin-opener-policy": "same-origin",
+    ]
+}

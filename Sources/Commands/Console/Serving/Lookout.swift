@@ -1,0 +1,144 @@
+import Domain
+import OperatorAPI
+import Ports
+
+/// The cluster as the console knows it, and how far that can be trusted.
+struct Sight: Sendable {
+    /// `nil` if no controller has answered yet.
+    var status: StatusView?
+    /// Since it was asked for.
+    var age = Duration.zero
+    /// Why controllers do not answer.
+    var failures: [String] = []
+
+    var isStale: Bool { status == nil || age >= Self.staleAfter }
+    /// Whether orders can be given.
+    var isLive: Bool { !isStale && status?.canDecide == true }
+
+    /// live.js has the same.
+    static let staleAfter = Duration.seconds(6)
+}
+
+extension StatusView {
+    fileprivate var canDecide: Bool { undecided == nil && leader != nil }
+}
+
+/// Asks for the status once a second for all pages together, and only while one is open.
+///
+/// It asks one controller while that one answers well, and else all at once: one that hangs in a dead region holds up no other.
+actor Lookout {
+    private struct Report {
+        var status: StatusView
+        var askedAt: Instant
+        var address: String
+    }
+
+    private let cluster: Cluster
+    private let environment: CommandEnvironment
+    /// The newest of a controller that can decide, and of one that cannot.
+    private var decided: Report?
+    private var undecided: Report?
+    private var askedAt: [String: Instant] = [:]
+    private var failures: [String: String] = [:]
+    private var asking: Set<String> = []
+    private var waiting: [Int: AsyncStream<Void>.Continuation] = [:]
+    private var waits = 0
+
+    init(_ cluster: Cluster, in environment: CommandEnvironment) {
+        self.cluster = cluster
+        self.environment = environment
+    }
+
+    /// It waits a moment for news, and then takes what it has.
+    ///
+    /// - Parameter isRenewed: asks even if it has just asked, as after an order.
+    /// - Returns: what is known now.
+    func sight(isRenewed: Bool = false) async -> Sight {
+        if isRenewed { askedAt = [:] }
+        let trusted = decided.flatMap { age(of: $0) < Self.trustedFor && failures[$0.address] == nil ? $0 : nil }
+        ask(trusted.map { [$0.address] } ?? addresses)
+        let isFresh = !isRenewed && trusted.map { age(of: $0) < Self.period } == true
+        if !isFresh, !asking.isEmpty { await waitForNews() }
+        return present
+    }
+
+    private var now: Instant { environment.time.now.instant }
+
+    private func age(of report: Report) -> Duration { now - report.askedAt }
+
+    private var addresses: [String] {
+        cluster.addresses + ((decided ?? undecided)?.status.controllers.compactMap(\.place?.address) ?? [])
+    }
+
+    private var present: Sight {
+        let reasons = failures.sorted { $0.key < $1.key }.map(\.value)
+        guard let report = believed else { return Sight(failures: reasons) }
+        return Sight(status: report.status, age: age(of: report), failures: reasons)
+    }
+
+    /// A controller that is cut off says nothing about the others, and an election is over before anybody could act on it.
+    private var believed: Report? {
+        guard let decided, let undecided else { return decided ?? undecided }
+        guard age(of: decided) >= Self.trustedFor, undecided.askedAt > decided.askedAt else { return decided }
+        return age(of: decided) < Self.election ? decided : undecided
+    }
+
+    private func ask(_ addresses: [String]) {
+        for address in addresses where !asking.contains(address) {
+            let began = now
+            guard askedAt[address].map({ began - $0 >= Self.period }) ?? true else { continue }
+            askedAt[address] = began
+            asking.insert(address)
+            Task { take(await cluster.status(at: address), from: address, askedAt: began) }
+        }
+    }
+
+    private func take(_ result: Result<StatusView, CommandFailure>, from address: String, askedAt: Instant) {
+        asking.remove(address)
+        var isGood = false
+        switch result {
+        case .success(let status):
+            let report = Report(status: status, askedAt: askedAt, address: address)
+            failures[address] = nil
+            isGood = status.canDecide
+            if isGood, askedAt >= decided?.askedAt ?? askedAt { decided = report }
+            if !isGood, askedAt >= undecided?.askedAt ?? askedAt { undecided = report }
+        case .failure(let failure): failures[address] = failure.message
+        }
+        if !isGood, address == decided?.address { ask(addresses.filter { $0 != address }) }
+        if isGood || asking.isEmpty { for waiter in waiting.values { waiter.finish() } }
+    }
+
+    private func waitForNews() async {
+        let (news, waiter) = AsyncStream<Void>.makeStream()
+        waits += 1
+        let number = waits
+        waiting[number] = waiter
+        // A page that is opened after a pause would begin with an alarm.
+        let limit = present.isStale ? Self.trustedFor : Self.period
+        _ = await environment.result(within: limit) { for await _ in news {} }
+        waiting.removeValue(forKey: number)?.finish()
+    }
+
+    private static let period = Duration.milliseconds(900)
+    private static let trustedFor = Duration.milliseconds(2500)
+    private static let election = Duration.seconds(4)
+}
+
+extension CommandEnvironment {
+    /// What the work comes to; `nil` if it takes longer, and then it goes on.
+    func result<Value: Sendable>(
+        within limit: Duration,
+        of work: @escaping @Sendable () async -> Value
+    ) async -> Value? {
+        let (results, sink) = AsyncStream<Value>.makeStream()
+        let timer = Task {
+            try? await wait(limit)
+            sink.finish()
+        }
+        defer { timer.cancel() }
+        Task { sink.yield(await work()) }
+        for await result in results { return result }
+        return nil
+    }
+}

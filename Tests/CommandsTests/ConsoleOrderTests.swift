@@ -1,0 +1,121 @@
+import Domain
+import OperatorAPI
+import Ports
+import Testing
+
+@testable import Commands
+
+/// A button does what stands beside it: once, and at the cost that was read.
+struct ConsoleOrderTests {
+    private let night = Night()
+    private static let yes = OperatorCommand.answer("Q-7", isApproved: true, reason: "pressed in the console")
+
+    @Test func aFormThatIsSentAgainAndAgainIsCarriedOutOnce() async throws {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        let form = try await visit.form("approve Q-7")
+        async let (first, second) = (visit.press(form), visit.press(form))
+        for page in await [first, second, visit.press(form)] { #expect(page.body.contains("it is in the journal")) }
+        #expect(controller.orders == [Self.yes])
+    }
+
+    @Test(arguments: [
+        (Duration?(.seconds(120)), String?("The loss of 41s has become 2m")), (nil, "no longer known"),
+        (.seconds(43), nil),
+        (.seconds(3), nil),
+    ])
+    func aYesCountsOnlyForTheLossThatWasRead(loss: Duration?, objection: String?) async throws {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        let form = try await visit.form("approve Q-7")
+        night.status.withLock { $0 = Night.asking(loss: loss) }
+        let page = await visit.press(form)
+        #expect(
+            page.status == (objection == nil ? 200 : 409) && page.body.contains(objection ?? "Done"),
+            "\(page.body)"
+        )
+        #expect(controller.orders == (objection == nil ? [Self.yes] : []))
+    }
+
+    @Test func aChoiceThatIsOverIsNotSent() async throws {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        let form = try await visit.form("approve Q-7")
+        night.status.withLock { $0 = Samples.briefed([Samples.well]) }
+        #expect(await visit.press(form).status == 409 && controller.orders.isEmpty)
+    }
+
+    @Test func aYesIsNotSentWhileItsCostCannotBeAskedFor() async throws {
+        let status = Night.asking(loss: .seconds(41))
+        let silent = FakeController("a:7420") { command throws(PortError) in
+            guard command.isQuestion else { return OperatorAnswer(.done, "it is in the journal") }
+            guard night.status.withLock({ $0 }) != nil else { throw PortError(.outcomeUnknown, "no answer") }
+            return OperatorAnswer(.done, "", body: .status(status))
+        }
+        let visit = try await Visit(silent)
+        let form = try await visit.form("approve Q-7")
+        night.status.withLock { $0 = nil }
+        visit.time.pass(.seconds(1))
+        #expect(await visit.press(form).status == 409 && silent.orders.isEmpty)
+    }
+
+    @Test(arguments: ["the power comes back", "--dry-run", "-", "it's 50% & +1\nZoë"])
+    func aReasonReachesTheJournalAsItWasWritten(reason: String) async throws {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        var form = try await visit.form("reject Q-7", on: "confirm?order=reject+Q-7")
+        form["written"] = reason
+        _ = await visit.press(form)
+        var note = try await visit.form("incidents note \(Samples.incident.id)", on: "incidents/INC-1")
+        note["written"] = reason
+        _ = await visit.press(note)
+        #expect(
+            controller.orders == [
+                .answer("Q-7", isApproved: false, reason: reason), .note(Samples.incident.id, text: reason),
+            ]
+        )
+    }
+
+    @Test(arguments: ["backup /tmp/x", "init", "console", "plan apply x.yaml", "--help", "nonsense", ""])
+    func whatIsNoOrderToTheControllersIsNotRun(command: String) async throws {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        var form = try await visit.form("approve Q-7")
+        form["order"] = command
+        #expect(await visit.press(form).status == 400 && controller.orders.isEmpty)
+    }
+
+    @Test func aMoveGoesWhereItsDryRunHasSaid() async throws {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        var form = try await visit.form("failover printapp --to us-west-2", on: "confirm?order=failover+printapp")
+        #expect(controller.orders.isEmpty)
+        form["written"] = "it burns"
+        _ = await visit.press(form)
+        let order = MoveOrder(kind: .failover, application: "printapp", target: "us-west-2", reason: "it burns")
+        #expect(controller.orders == [.move(order)])
+    }
+
+    @Test func aMoveThatWouldLoseMoreThanItsDryRunIsNotSent() async throws {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        night.move.withLock { $0.loss = LossEstimate(loss: .seconds(5), gapBytes: nil, sampleAge: .zero) }
+        var form = try await visit.form("failover printapp --to us-west-2", on: "confirm?order=failover+printapp")
+        form["written"] = "it burns"
+        night.move.withLock { $0.loss?.loss = .seconds(60) }
+        #expect(await visit.press(form).status == 409 && controller.orders.isEmpty)
+    }
+
+    @Test func aDeniedMoveHasNoButtonButWhatItsDenialsOffer() async throws {
+        let visit = try await Visit(night.controller())
+        night.move.withLock {
+            $0.denials = [
+                Denial(.dataLoss, "unknown (accept it with --override unknown-loss)"),
+                Denial(.targetHealth, "it is down"),
+            ]
+        }
+        let page = await visit.get("confirm?order=failover+printapp").body
+        #expect(!page.contains("<form") && page.contains("accepting that any number of writes may be lost"), "\(page)")
+        #expect(page.matches(of: /order=failover/).count == 1 && page.contains("--override%20unknown-loss&"), "\(page)")
+    }
+}
