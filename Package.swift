@@ -176,7 +176,7 @@ let package = Package(
         .target(name: "AgentMemory", dependencies: ["Domain", "Cryptography", "Host", "Ports"], swiftSettings: small),
         .target(
             name: "CloudServices",
-            dependencies: ["Domain", "AWS", "AgentFile", "HTTP", "Host", "Ports", logging],
+            dependencies: ["Domain", "AWS", "AgentFile", "Cryptography", "HTTP", "Host", "Ports", logging],
             swiftSettings: small
         ),
         .target(

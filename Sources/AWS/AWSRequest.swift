@@ -1,3 +1,4 @@
+import Cryptography
 import Domain
 import FoundationEssentials
 
@@ -70,36 +71,15 @@ package struct AWSRequest: Hashable, Sendable {
     /// As in the `Host` header.
     var host: Substring { origin.drop { $0 != "/" }.dropFirst(2) }
 
-    var encodedPath: String { Self.encode(path, keeping: UInt8(ascii: "/")) }
+    var encodedPath: String { PercentEncoding.encode(path, keeping: UInt8(ascii: "/")) }
 
     /// In the order in which they are signed.
     var encodedQuery: String {
-        query.map { Pair(Self.encode($0.name), Self.encode($0.value)) }
+        query.map { Pair(PercentEncoding.encode($0.name), PercentEncoding.encode($0.value)) }
             .sorted { ($0.name, $0.value) < ($1.name, $1.value) }
             .map { "\($0.name)=\($0.value)" }
             .joined(separator: "&")
     }
-
-    /// Every byte but letters, digits and `-._~` becomes `%XY`.
-    package static func encode(_ text: String, keeping kept: UInt8? = nil) -> String {
-        let bytes = text.utf8.flatMap { byte -> [UInt8] in
-            isUnreserved(byte) || byte == kept
-                ? [byte] : [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-        }
-        return String(decoding: bytes, as: UTF8.self)
-    }
-
-    private static func isUnreserved(_ byte: UInt8) -> Bool {
-        switch byte {
-        case UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "a")...UInt8(ascii: "z"),
-            UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"),
-            UInt8(ascii: "~"):
-            true
-        default: false
-        }
-    }
-
-    private static let digits = Array("0123456789ABCDEF".utf8)
 }
 
 extension Timestamp {

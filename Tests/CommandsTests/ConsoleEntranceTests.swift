@@ -1,5 +1,6 @@
 import Domain
 import OperatorAPI
+import TestSupport
 import Testing
 
 @testable import Commands
@@ -56,7 +57,7 @@ struct ConsoleEntranceTests {
         let visit = try await Visit(controller, signsIn: false)
         for _ in 1...10 { #expect(await visit.signIn(Entrance.secret()).status == 401) }
         #expect(await visit.signIn(visit.code).status == 429)
-        visit.time.pass(.seconds(60))
+        visit.time.advance(by: .seconds(60))
         #expect(await visit.signIn(visit.code).status == 303)
     }
 

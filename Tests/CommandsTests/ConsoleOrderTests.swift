@@ -1,6 +1,5 @@
 import Domain
 import OperatorAPI
-import Ports
 import Testing
 
 @testable import Commands
@@ -46,17 +45,22 @@ struct ConsoleOrderTests {
     }
 
     @Test func aYesIsNotSentWhileItsCostCannotBeAskedFor() async throws {
-        let status = Night.asking(loss: .seconds(41))
-        let silent = FakeController("a:7420") { command throws(PortError) in
-            guard command.isQuestion else { return OperatorAnswer(.done, "it is in the journal") }
-            guard night.status.withLock({ $0 }) != nil else { throw PortError(.outcomeUnknown, "no answer") }
-            return OperatorAnswer(.done, "", body: .status(status))
-        }
-        let visit = try await Visit(silent)
+        let visit = try await Visit(night.controller())
         let form = try await visit.form("approve Q-7")
         night.status.withLock { $0 = nil }
-        visit.time.pass(.seconds(1))
-        #expect(await visit.press(form).status == 409 && silent.orders.isEmpty)
+        let page = await visit.press(form)
+        #expect(page.status == 409 && page.body.contains("cannot tell now what it would cost"))
+    }
+
+    @Test func theEndOfAFreezeOfAllShowsWhatItCostsEachApplication() async throws {
+        var status = Samples.briefed([Samples.held, Samples.held])
+        status.applications[1].application = "blog"
+        status.applications[1].briefing?.choices[1].loss = .seconds(90)
+        night.status.withLock { [status] in $0 = status }
+        let visit = try await Visit(night.controller())
+        let page = await visit.get("confirm?order=unfreeze").body
+        #expect(page.matches(of: /(\w+): go on in/).map(\.1) == ["blog", "printapp"])
+        #expect(try await visit.form("unfreeze", on: "confirm?order=unfreeze")["seen"] == "1m30s ")
     }
 
     @Test(arguments: ["the power comes back", "--dry-run", "-", "it's 50% & +1\nZoë"])
@@ -96,17 +100,27 @@ struct ConsoleOrderTests {
         #expect(controller.orders == [.move(order)])
     }
 
-    @Test func aMoveThatWouldLoseMoreThanItsDryRunIsNotSent() async throws {
+    @Test(arguments: [(60, false, "has become 1m"), (2, true, "has moved since")])
+    func aMoveThatIsNoLongerThatOfItsDryRunIsNotSent(loss: Int, hasMoved: Bool, objection: String) async throws {
         let controller = night.controller()
         let visit = try await Visit(controller)
-        night.move.withLock { $0.loss = LossEstimate(loss: .seconds(5), gapBytes: nil, sampleAge: .zero) }
         var form = try await visit.form("failover printapp --to us-west-2", on: "confirm?order=failover+printapp")
         form["written"] = "it burns"
-        night.move.withLock { $0.loss?.loss = .seconds(60) }
-        #expect(await visit.press(form).status == 409 && controller.orders.isEmpty)
+        night.move.withLock {
+            $0.loss?.loss = .seconds(loss)
+            if hasMoved { $0.epoch = $0.epoch.next }
+        }
+        let page = await visit.press(form)
+        #expect(page.status == 409 && page.body.contains(objection) && controller.orders.isEmpty)
+        #expect(page.body.contains("written=it%20burns"))
     }
 
-    @Test func aDeniedMoveHasNoButtonButWhatItsDenialsOffer() async throws {
+    @Test func aDryRunHasTheWarningsOfTheControllers() async throws {
+        let page = try await Visit(night.controller()).get("confirm?order=failover+printapp").body
+        #expect(page.contains("it can go, but read this") && page.contains("no hook deploy"))
+    }
+
+    @Test func aDeniedMoveOffersOnlyWhatItsDenialsName() async throws {
         let visit = try await Visit(night.controller())
         night.move.withLock {
             $0.denials = [
@@ -115,7 +129,10 @@ struct ConsoleOrderTests {
             ]
         }
         let page = await visit.get("confirm?order=failover+printapp").body
-        #expect(!page.contains("<form") && page.contains("accepting that any number of writes may be lost"), "\(page)")
+        #expect(
+            page.contains("<button disabled>") && page.contains("accepting that any number of writes may be lost"),
+            "\(page)"
+        )
         #expect(page.matches(of: /order=failover/).count == 1 && page.contains("--override%20unknown-loss&"), "\(page)")
     }
 }

@@ -1,5 +1,6 @@
 import Domain
 import OperatorAPI
+import TestSupport
 import Testing
 
 @testable import Commands
@@ -15,22 +16,22 @@ struct ConsolePageTests {
     }
 
     @Test func allPagesShareOneQuestionASecond() async throws {
-        let (first, second) = (night.controller(), night.controller("b:7420"))
-        let visit = try await Visit(first, second)
+        let controller = night.controller()
+        let visit = try await Visit(controller)
         for _ in 1...5 {
             for _ in 1...7 { _ = await visit.get() }
-            visit.time.pass(.seconds(1))
+            visit.time.advance(by: .seconds(1))
         }
-        #expect(first.asked.count + second.asked.count <= 6)
+        #expect(controller.asked.count == 5)
     }
 
     @Test func whenNoControllerAnswersThePageSaysItsAgeAndTakesNoOrder() async throws {
         let visit = try await Visit(night.controller())
         _ = await visit.get()
         night.status.withLock { $0 = nil }
-        visit.time.pass(.seconds(5))
+        visit.time.advance(by: .seconds(5))
         #expect(await !visit.get().body.contains(#"id="stale""#))
-        visit.time.pass(.seconds(19))
+        visit.time.advance(by: .seconds(19))
         let page = await visit.get().body
         #expect(
             page.contains("No controller has answered") && page.contains("for 24s") && page.contains("a:7420 refuses")
@@ -41,32 +42,52 @@ struct ConsolePageTests {
         )
     }
 
-    @Test func anotherControllerTakesOverUnnoticed() async throws {
+    @Test func aControllerThatIsCutOffIsNotBelievedOverTheOthers() async throws {
         let other = Night()
-        let visit = try await Visit(night.controller(), other.controller("b:7420"))
-        other.status.withLock { $0 = nil }
-        _ = await visit.get()
         night.status.withLock { $0 = Self.withoutQuorum }
         other.status.withLock { $0 = Samples.briefed([Samples.well]) }
-        visit.time.pass(.seconds(10))
+        let visit = try await Visit(night.controller(), other.controller("b:7420"))
         let page = await visit.get().body
         #expect(page.contains("all is well") && !page.contains(#"id="alone""#), "\(page)")
+    }
+
+    @Test(arguments: [
+        (Verdict.healthy, ["switchover"]), (.degraded, ["switchover", "failover"]), (.failed, ["failover"]),
+    ])
+    func aMoveThatLosesNothingIsOfferedWhileItMayWork(verdict: Verdict, kinds: [String]) async throws {
+        night.status.withLock { status in
+            guard var application = status?.applications[0] else { return }
+            application.activeRegion = application.regions[0].region
+            application.regions[0].verdict = verdict
+            status?.applications = [application]
+        }
+        let page = try await Visit(night.controller()).get().body
+        #expect(page.matches(of: /order=(\w+)%20printapp%20--to/).map { String($0.1) } == kinds)
+    }
+
+    @Test func aQuestionWithoutItsCostIsNoSinglePress() async throws {
+        let second = QuestionView(id: "Q-8", application: "printapp", text: "Promote it?", askedAt: Samples.now)
+        night.status.withLock { $0?.questions.append(second) }
+        let visit = try await Visit(night.controller())
+        let page = await visit.get().body
+        #expect(page.contains("order=approve%20Q-8") && !page.contains("approve Q-8"))
+        #expect(await visit.get("confirm?order=approve+Q-8").body.contains("Promote it?"))
     }
 
     @Test func anElectionIsNoAlarmButALostQuorumIs() async throws {
         let visit = try await Visit(night.controller())
         _ = await visit.get()
         night.status.withLock { $0 = Self.withoutQuorum }
-        visit.time.pass(.seconds(3))
+        visit.time.advance(by: .seconds(3))
         #expect(await !visit.get().body.contains("No decisions are possible"))
-        visit.time.pass(.seconds(2))
+        visit.time.advance(by: .seconds(2))
         let page = await visit.get().body
         #expect(
             page.contains("No decisions are possible") && page.contains("etcd has no leader")
                 && !page.contains("<button>")
         )
         night.status.withLock { $0 = Night.asking(loss: nil) }
-        visit.time.pass(.seconds(1))
+        visit.time.advance(by: .seconds(1))
         #expect(await visit.get().body.contains("<button>Yes"))
     }
 

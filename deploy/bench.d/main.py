@@ -51,6 +51,10 @@ def main():
     one = commands.add_parser("many", help="the region of many applications dies")
     one.add_argument("--applications", type=int, default=200)
     one.set_defaults(measure=measure_many)
+    one = commands.add_parser("console", help="the same with many agents, and with the console open or not")
+    one.add_argument("--applications", type=int, default=200)
+    one.add_argument("--agents", type=crowd_size, default=10_000)
+    one.set_defaults(measure=measure_console)
     one = commands.add_parser("rest", help="what three controllers cost while nothing happens")
     one.add_argument("--agents", type=crowd_size, default=1000)
     one.add_argument("--seconds", type=int, default=60)
@@ -100,6 +104,19 @@ def measure_many(chosen):
 def tell_many(facts):
     print(f"\nthe region of {facts['applications']} applications dies: the first runs elsewhere after {facts['first']:.0f} s, "
           f"the last after {facts['last']:.0f} s; {facts['too_early']} went before their turn")
+
+
+def measure_console(chosen):
+    sizes = ["--applications", chosen.applications, "--agents", chosen.agents]
+    return {"watched": apart(chosen, "watched.py", *sizes, "--watched"), "unwatched": apart(chosen, "watched.py", *sizes)}, tell_console
+
+
+def tell_console(facts):
+    seen = facts["watched"]
+    print(f"\nthe overview has {seen['kb']} KB and is painted after {seen['first_paint_ms']} ms (median; at most "
+          f"{seen['slowest_paint_ms']} ms); a page takes the console {seen['processor_ms_a_page']} ms of a processor")
+    for name, words in ("watched", "with seven tabs"), ("unwatched", "without the console"):
+        print(f"{words}, the first application runs elsewhere after {facts[name]['first']} s, the last after {facts[name]['last']} s")
 
 
 def crowd_size(text):

@@ -50,6 +50,11 @@ scenarios:
 
 
 def measure(lab: Any, applications: int) -> dict[str, Any]:
+    return lose_their_region(lab, prepare(lab, applications))
+
+
+def prepare(lab: Any, applications: int) -> dict[str, int]:
+    """Until all are well; returns their priorities."""
     # Not in the order of their names.
     order = random.Random(1).sample(range(applications), applications)
     priorities = {f"app-{number:03}": priority for number, priority in enumerate(order)}
@@ -62,6 +67,11 @@ def measure(lab: Any, applications: int) -> dict[str, Any]:
     lab.wait("all regions to be seen", PATIENCE, lambda: all(
         region.get("verdict") == "healthy" for one in lab.ask("status")["applications"] for region in one["regions"]))
     time.sleep(SETTLING)
+    return priorities
+
+
+def lose_their_region(lab: Any, priorities: dict[str, int]) -> dict[str, Any]:
+    applications = len(priorities)
     killed = time.time()
     lab.kill(EAST)
     ends = lab.wait("all applications to run elsewhere", PATIENCE, lambda: all_moved(lab, killed, applications + 1))

@@ -1,3 +1,5 @@
+import Cryptography
+
 /// A distribution of Amazon CloudFront (API Reference, 2020-05-31).
 package struct CloudFrontDistribution: Hashable, Sendable {
     package let id: String
@@ -83,7 +85,7 @@ package struct CloudFrontDistribution: Hashable, Sendable {
     /// CloudFront refuses what a URL cannot hold. What is encoded already stays as it is.
     private static func asInURL(_ path: String) -> String {
         let unsafe = /[^!#-;=?-\[\]_a-z~]|%(?![0-9A-Fa-f]{2})/.matchingSemantics(.unicodeScalar)
-        return path.replacing(unsafe) { AWSRequest.encode(String($0.output)) }
+        return path.replacing(unsafe) { PercentEncoding.encode(String($0.output)) }
     }
 
     package func reading(invalidation id: String) -> AWSRequest {

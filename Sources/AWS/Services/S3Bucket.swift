@@ -1,3 +1,4 @@
+import Cryptography
 import HTTP
 
 /// A bucket in S3, or in a store with the same API (Amazon S3 API Reference, 2006-03-01).
@@ -130,8 +131,8 @@ package struct S3Bucket: Hashable, Sendable {
 
     /// The header that names what is copied.
     func source(_ version: S3VersionPage.Version) -> AWSRequest.Pair {
-        let key = AWSRequest.encode("/\(name)/\(version.key)", keeping: UInt8(ascii: "/"))
-        return AWSRequest.Pair("x-amz-copy-source", "\(key)?versionId=\(AWSRequest.encode(version.id))")
+        let key = PercentEncoding.encode("/\(name)/\(version.key)", keeping: UInt8(ascii: "/"))
+        return AWSRequest.Pair("x-amz-copy-source", "\(key)?versionId=\(PercentEncoding.encode(version.id))")
     }
 
     /// Removes one version for ever; where it only says that the object is deleted, the object is back.

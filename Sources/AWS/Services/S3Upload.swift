@@ -98,7 +98,7 @@ package struct S3Upload: Hashable, Sendable {
     ) -> [AWSRequest.Pair]? {
         guard let set = XMLNode(tags)?.first("TagSet") else { return nil }
         let pairs = set.all("Tag").map { tag in
-            "\(AWSRequest.encode(tag["Key"] ?? ""))=\(AWSRequest.encode(tag["Value"] ?? ""))"
+            "\(PercentEncoding.encode(tag["Key"] ?? ""))=\(PercentEncoding.encode(tag["Value"] ?? ""))"
         }
         let kept = kept.compactMap { name in description.header(name).map { AWSRequest.Pair(name, $0) } }
         let own = description.headers(beginningWith: "x-amz-meta-").map { AWSRequest.Pair($0.name, $0.value) }

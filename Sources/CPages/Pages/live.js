@@ -14,15 +14,16 @@ function patch(old, fresh) {
     if (old.data !== fresh.data) old.data = fresh.data
     return
   }
-  if (old.isEqualNode(fresh)) return
+  // A press counts for the cost that stood there when its button came, not for one that has changed unnoticed.
+  if (old.isEqualNode(fresh) || old.matches('input[name=seen]')) return
   for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name)
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value)
   patchChildren(old, fresh)
 }
 
-// A part with an id is that part wherever it stands; others are paired in their order.
+// A part with an id or a name is that part wherever it stands; others are paired in their order.
 function patchChildren(old, fresh) {
-  const kind = node => `${node.nodeName}#${node.id ?? ''}`
+  const kind = node => `${node.nodeName}#${node.id ?? ''} ${node.getAttribute?.('name') ?? ''}`
   const left = new Map()
   for (const node of [...old.childNodes].reverse()) left.set(kind(node), (left.get(kind(node)) ?? []).concat(node))
   const pairs = [...fresh.childNodes].map(node => [left.get(kind(node))?.pop(), node])
@@ -49,12 +50,18 @@ async function refresh() {
   const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
   if (isLeaving) return
   // Without its facts a page still says on top why it has none.
-  for (const id of answer.ok ? ['top', 'main'] : answer.status === 503 ? ['alarm'] : []) {
-    patch(document.getElementById(id), page.getElementById(id))
+  for (const id of answer.ok ? ['top', 'main'] : ['alarm']) {
+    const fresh = page.getElementById(id)
+    if (!fresh) return
+    patch(document.getElementById(id), fresh)
   }
-  if (!answer.ok) return
+  if (!answer.ok) switchOff()
   document.title = page.title
   newsAt = began
+}
+
+function switchOff() {
+  for (const button of document.querySelectorAll('form[method=post] button')) button.disabled = true
 }
 
 function showAge() {
@@ -65,7 +72,7 @@ function showAge() {
   gone.querySelector('.age').textContent = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m`
   gone.querySelector('time').textContent = `${new Date(newsAt).toISOString().slice(11, 19)}Z`
   document.title = 'No news – Holdfast'
-  for (const button of document.querySelectorAll('form[method=post] button')) button.disabled = true
+  switchOff()
 }
 
 async function follow() {

@@ -1,4 +1,5 @@
 import AWS
+import Cryptography
 import Domain
 import Host
 import Ports
@@ -146,7 +147,7 @@ extension ContentManifest.Entry {
     }
 
     fileprivate var line: String {
-        "\(AWSRequest.encode(key))\t\(version)\t\(modified.milliseconds)\t\(bytes)\t\(tag)\n"
+        "\(PercentEncoding.encode(key))\t\(version)\t\(modified.milliseconds)\t\(bytes)\t\(tag)\n"
     }
 
     fileprivate init?(_ line: ArraySlice<UInt8>) {

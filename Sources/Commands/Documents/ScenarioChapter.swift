@@ -109,7 +109,7 @@ struct ScenarioChapter {
 extension Scenario {
     /// `region-failure` becomes "Region failure", unless it has a title.
     var heading: String {
-        title ?? id.rawValue.prefix(1).uppercased() + id.rawValue.dropFirst().replacing("-", with: " ")
+        title ?? id.rawValue.asSentence.replacing("-", with: " ")
     }
 }
 

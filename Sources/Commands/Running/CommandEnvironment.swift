@@ -72,6 +72,22 @@ package struct CommandEnvironment: Sendable {
             throw CommandFailure.interrupted
         }
     }
+
+    /// What the work comes to; `nil` if it takes longer, and then it goes on.
+    func result<Value: Sendable>(
+        within limit: Duration,
+        of work: @escaping @Sendable () async -> Value
+    ) async -> Value? {
+        let (results, sink) = AsyncStream<Value>.makeStream()
+        let timer = Task {
+            try? await wait(limit)
+            sink.finish()
+        }
+        defer { timer.cancel() }
+        Task { sink.yield(await work()) }
+        for await result in results { return result }
+        return nil
+    }
 }
 
 /// What came of a script on another host.

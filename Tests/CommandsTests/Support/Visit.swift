@@ -1,8 +1,10 @@
+import Cryptography
 import Domain
 import Foundation
 import OperatorAPI
 import Ports
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Commands
@@ -11,7 +13,7 @@ import Testing
 struct Visit {
     static let host = "127.0.0.1:7000"
 
-    let time = StandingTime()
+    let time = ManualTime()
     let console: Console
     /// What the console has printed, in two parts.
     let (folder, code): (String, String)
@@ -34,7 +36,7 @@ struct Visit {
     }
 
     func post(_ page: String, _ fields: [String: String], headers: [String: String] = [:]) async -> PageReply {
-        let form = fields.map { "\($0)=\(Places.encoded($1))" }.joined(separator: "&")
+        let form = fields.map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&")
         return await ask("POST", page, ["origin": "http://\(Self.host)"].merging(headers) { $1 }, form)
     }
 
@@ -64,22 +66,6 @@ struct Visit {
     }
 }
 
-/// No wait is over until the test says so.
-final class StandingTime: TimeSource {
-    private let elapsed = Mutex(Duration.zero)
-
-    var now: Moment {
-        let elapsed = elapsed.withLock { $0 }
-        return Moment(instant: Instant(sinceBoot: .seconds(1000) + elapsed), wall: FakeTime.start + elapsed)
-    }
-
-    func pass(_ duration: Duration) { elapsed.withLock { $0 += duration } }
-
-    func sleep(until instant: Instant) async throws {
-        while now.instant < instant { try await Task.sleep(for: .milliseconds(5)) }
-    }
-}
-
 /// A cluster with one application that waits for an answer; the test changes what it says.
 final class Night: Sendable {
     let status = Mutex<StatusView?>(Night.asking(loss: .seconds(41)))
@@ -93,7 +79,13 @@ final class Night: Sendable {
             case .incident: OperatorAnswer(.done, "", body: .incident(status.openIncidents.first ?? Samples.incident))
             case .incidents: OperatorAnswer(.done, "", body: .incidents(status.openIncidents))
             case .move(let order) where order.dryRun:
-                move.withLock { OperatorAnswer($0.denials.isEmpty ? .done : .refused, "", body: .move($0)) }
+                move.withLock {
+                    OperatorAnswer(
+                        $0.denials.isEmpty ? .done : .refused,
+                        "would move it; no hook deploy",
+                        body: .move($0)
+                    )
+                }
             case _: OperatorAnswer(.done, "it is in the journal")
             }
         }
@@ -107,7 +99,11 @@ final class Night: Sendable {
             .init("no: it stays", command: "holdfast reject Q-7 --reason INC-1"),
             .init("yes: it moves", command: next.command, loss: loss),
         ]
-        return Samples.briefed([briefing])
+        var status = Samples.briefed([briefing])
+        status.questions = [
+            QuestionView(id: "Q-7", application: "printapp", text: "may it move?", askedAt: Samples.now)
+        ]
+        return status
     }
 }
 

@@ -5,6 +5,7 @@ import InMemoryPorts
 import Logging
 import OperatorAPI
 import Ports
+import TestSupport
 import Testing
 
 @testable import Controller

@@ -13,7 +13,7 @@ struct ApplicationPage {
         let briefing = application.told
         let executions = status.openExecutions.filter { $0.application == id }
         let main: HTML = """
-            \(head(briefing))<div class="now">\(decision(briefing))\(each: otherQuestions(briefing))\(side)</div>\
+            \(head(briefing))<div class="now">\(decision(briefing))\(each: otherQuestions)\(side)</div>\
             <div class="story">\(did(briefing))\(each: executions.map { RunbookBars(execution: $0, view: view).html })\
             \(wrong(briefing))\(regions)</div>
             """
@@ -35,16 +35,15 @@ struct ApplicationPage {
 
     private func decision(_ briefing: Briefing) -> HTML {
         guard let waitsFor = briefing.waitsFor else { return "" }
-        let parts = waitsFor.split(separator: ": ", maxSplits: 1).map(String.init)
-        let isQuestion = parts.first == "your answer"
+        let question = questions.first { isBriefed($0) }
         let mark = briefing.need == .patience ? Mark.go : Mark.ask
-        let heading = isQuestion ? parts.last ?? "" : waitsFor
         // The command line ends with what it recommends; here that comes first.
         let advised = briefing.choices.filter { $0.command == briefing.next.command }
         let choices = advised + briefing.choices.filter { !advised.contains($0) }
         return """
             <section id="decision" class="answer\(" needed", if: briefing.need == .action)" aria-live="off">\
-            <p class="\(mark.ink.style)">\(mark.html()) Waits for\(" your answer", if: isQuestion)</p><h2>\(text: heading)</h2>\
+            <p class="\(mark.ink.style)">\(mark.html()) Waits for\(" your answer", if: question != nil)</p>\
+            <h2>\(text: question?.text ?? waitsFor)</h2>\
             \(next(briefing.next), if: advised.isEmpty)\(each: choices.map { choice($0, in: briefing) })\(view.off)</section>
             """
     }
@@ -66,8 +65,10 @@ struct ApplicationPage {
             case .answer, .retry: command == briefing.next.command
             case _: false
             }
-        let button = isOnePress ? view.form(order, seen: SeenLoss(choice.loss)) : view.asking(order.label, order.text)
-        return #"<div class="choice">\#(words)\#(button)\#(view.typed(command))</div>"#
+        let button = isOnePress ? view.form(order, seen: SeenCost([choice])) : view.asking(order.label, order.text)
+        let isRetry = if case .retry = order.command { isOnePress } else { false }
+        let condition: HTML = "<p>\(text: briefing.next.purpose.asSentence):</p>"
+        return #"<div class="choice">\#(words)\#(condition, if: isRetry)\#(button)\#(view.typed(command))</div>"#
     }
 
     private func next(_ next: Briefing.Next) -> HTML {
@@ -80,17 +81,20 @@ struct ApplicationPage {
             #"<div class="choice"><p>\#(text: purpose): <code>\#(text: next.command)</code></p>\#(maybe: button)</div>"#
     }
 
-    /// Those that no recovery waits for, such as what customers may read.
-    private func otherQuestions(_ briefing: Briefing) -> [HTML] {
-        status.questions.filter { $0.application == id }.compactMap { question in
-            guard let yes = try? ConsoleOrder("approve \(question.id)"), yes.choice(in: status) == nil else {
-                return nil
-            }
-            return """
-                <section id="\(text: question.id)" class="answer needed"><p class="wait">\(Mark.ask.html()) Waits for your answer</p>\
-                <h2>\(text: question.text)</h2><div class="choice">\(view.form(yes))\(view.asking("No", "reject \(question.id)"))\
-                \(view.typed("holdfast \(yes.text)"))</div></section>
-                """
+    private var questions: [QuestionView] { status.questions.filter { $0.application == id } }
+
+    private func isBriefed(_ question: QuestionView) -> Bool {
+        application.told.choices.contains { $0.command.map(ConsoleOrder.words) == ["approve", question.id.rawValue] }
+    }
+
+    /// No cost stands beside these, such as what customers may read, so neither answer is one press.
+    private var otherQuestions: [HTML] {
+        questions.filter { !isBriefed($0) }.map { question in
+            """
+            <section id="\(text: question.id)" class="answer needed"><p class="wait">\(Mark.ask.html()) Waits for your answer</p>\
+            <h2>\(text: question.text)</h2><div class="choice">\(view.asking("Yes", "approve \(question.id)"))\
+            \(view.asking("No", "reject \(question.id)"))</div></section>
+            """
         }
     }
 
@@ -104,7 +108,7 @@ struct ApplicationPage {
         }
         let rows = incidents.map { incident -> HTML in
             let link = view.link(incident.id, to: view.places.place(of: incident.id))
-            return "<li>Incident \(link): \(HTML(IncidentText.state(of: incident)))</li>"
+            return "<li>\(link) \(text: incident.title) · \(HTML(IncidentText.state(of: incident)))</li>"
         }
         let freeze = application.freeze == nil ? ("Freeze", "freeze") : ("End the freeze", "unfreeze")
         return """
@@ -121,7 +125,7 @@ struct ApplicationPage {
         let rows = briefing.did.map { deed -> HTML in
             "<li><time>\(text: view.times.clock(deed.at))</time><p>\(text: deed.text)</p></li>"
         }
-        let none: HTML = "<p>Nothing was moved or repaired so far.</p>"
+        let none: HTML = "<p>No runbook is running.</p>"
         return
             #"<section class="did" id="did"><h2>What was done, and why</h2>\#(rows.isEmpty ? none : "<ol>\(each: rows)</ol>")</section>"#
     }
@@ -139,7 +143,7 @@ struct ApplicationPage {
             let mark = region.verdict.map { $0 == .healthy ? Mark.ok : Mark.no } ?? .ask
             let role: HTML =
                 if isActive { "<b>active</b>" } else if region.role == .witness { "only watches" } else {
-                    view.asking("Move here", move(to: region), isButton: false)
+                    "\(each: moves(to: region))"
                 }
             return """
                 <tr><td>\(view.link(region.region, to: view.places.place(of: region.region, for: id)))</td>\
@@ -153,12 +157,18 @@ struct ApplicationPage {
             """
     }
 
-    /// A planned move as long as the active region can take part in one.
-    private func move(to region: RegionView) -> String {
-        let verdict = application.regions.first { $0.region == application.activeRegion }?.verdict
-        let isPlanned = verdict == nil || verdict == .healthy
-        return
-            "\(isPlanned ? region.role == .active ? "failback" : "switchover" : "failover") \(id) --to \(region.region)"
+    /// A planned move as long as the active region may be able to take part in one, and a failover unless it is healthy.
+    private func moves(to region: RegionView) -> [HTML] {
+        let planned: MoveOrder.Kind = region.role == .active ? .failback : .switchover
+        let kinds: [MoveOrder.Kind] =
+            switch application.regions.first(where: { $0.region == application.activeRegion })?.verdict {
+            case nil, .healthy: [planned]
+            case .degraded, .unknown: [planned, .failover]
+            case .failed, .unreachable, .isolated: [.failover]
+            }
+        return kinds.map {
+            "\(view.asking("\($0.act) to it", "\($0.rawValue) \(id) --to \(region.region)", isButton: false)) "
+        }
     }
 }
 

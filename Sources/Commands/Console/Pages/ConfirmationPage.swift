@@ -5,27 +5,31 @@ import OperatorAPI
 struct ConfirmationPage {
     let order: ConsoleOrder
     /// Of a move.
-    let dryRun: MoveView?
-    /// As the link has it.
-    let back: String?
+    let dryRun: DryRun?
+    /// Where to go back to, and what was written at an earlier try.
+    let fields: [String: String]
     let view: Viewpoint
 
     var page: Page {
         var view = view
-        view.here = view.places.own(back)
-        let choice = order.choice(in: view.sight.status)
-        let act = dryRun.map(pinned) ?? order
-        let seen =
-            dryRun.map { SeenLoss($0.waitsForLastWrite == true ? .zero : $0.loss?.loss) }
-            ?? choice.map { SeenLoss($0.loss) }
-        let cost: HTML? = choice.map { #"<p class="lead strong">\#(text: $0.text.asSentence).</p>"# }
-        let isDenied = dryRun?.denials.isEmpty == false
-        let press: HTML = "\(view.form(act, seen: seen, fields: field))\(view.typed(act.line))\(view.off)"
+        view.here = view.places.own(fields["back"])
+        let choices = order.choices(in: view.sight.status)
+        let act = dryRun.map { pinned($0.view) } ?? order
+        let seen = dryRun.map { SeenCost($0.view) } ?? (choices.isEmpty ? nil : SeenCost(choices.map(\.choice)))
+        let costs = choices.sorted { $0.choice.loss ?? .zero > $1.choice.loss ?? .zero }.map { "\($0): \($1.text)." }
+        let lines = (question + costs).map { line -> HTML in #"<p class="lead strong">\#(text: line)</p>"# }
+        let form = view.form(act, seen: seen, fields: field, isDenied: dryRun?.view.denials.isEmpty == false)
         let main: HTML = """
-            <section><h1>\(text: act.label)?</h1>\(maybe: cost)<p class="lead">\(text: order.help)</p></section>\
-            \(maybe: dryRun.map { run($0, view) })\(press, if: !isDenied)<p>\(view.link("Back, and do nothing", to: view.here))</p>
+            <section id="head"><h1>\(text: act.label)?</h1>\(each: lines)<p class="lead">\(text: order.help)</p></section>\
+            \(maybe: dryRun.map { run($0, view) })\(form)\(view.typed(act.line))\(view.off)\
+            <p id="back">\(view.link("Back, and do nothing", to: view.here))</p>
             """
         return Page(title: "\(act.label)?", layout: .narrow, main: main, hasFields: true)
+    }
+
+    private var question: [String] {
+        guard case .answer(let id, _, _) = order.command else { return [] }
+        return view.sight.status?.questions.filter { $0.id == id }.map(\.text) ?? []
     }
 
     /// The move goes where its dry run has said.
@@ -37,23 +41,30 @@ struct ConfirmationPage {
     private var field: HTML? {
         guard let field = order.field else { return nil }
         let label = field == .reason ? "Your reason, for the journal" : "To whom, by the name in their certificate"
-        return #"<label>\#(text: label)<input name="written" autocomplete="off" required></label>"#
+        return """
+            <label>\(text: label)<input name="written" value="\(text: fields["written"] ?? "")" autocomplete="off" required></label>
+            """
     }
 
-    private func run(_ run: MoveView, _ view: Viewpoint) -> HTML {
-        let lines = MoveText.lines(run).map { line -> HTML in "<li>\(HTML(line))</li>" }
+    private func run(_ run: DryRun, _ view: Viewpoint) -> HTML {
+        let lines = MoveText.lines(run.view).map { line -> HTML in "<li>\(HTML(line))</li>" }
         let accepted =
             (order.move?.overrides.map(\.meaning) ?? [])
             + [order.move?.acceptedLoss.map { "up to \($0.text) of writes are lost" }].compactMap(\.self)
-        let warnings = accepted.map { one -> HTML in #"<li class="wait strong">You accept that \#(text: one).</li>"# }
-        let ways = run.denials.compactMap(Self.acceptance).unique.map { option -> HTML in
+        let warnings = (run.warnings + accepted.map { "You accept that \($0)." }).map { one -> HTML in
+            #"<li class="wait strong">\#(text: one)</li>"#
+        }
+        let ways = run.view.denials.compactMap(Self.acceptance).unique.map { option -> HTML in
             let meaning = GateOverride(rawValue: String(option.drop { $0 != " " }.dropFirst()))?.meaning
             let words = "Look again, accepting that \(meaning ?? "these writes are lost")"
             return "<li>\(view.asking(words, "\(order.text) \(option)", isButton: false))</li>"
         }
-        let title = run.denials.isEmpty ? "Dry run: it can go" : "Dry run: it is denied"
-        return
-            #"<section class="answer" id="dry-run"><h2>\#(text: title)</h2><ul class="plain">\#(each: lines + warnings + ways)</ul></section>"#
+        let verdict =
+            !run.view.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it can go" : "it can go, but read this"
+        return """
+            <section class="answer" id="dry-run"><h2>Dry run: \(text: verdict)</h2>\
+            <ul class="plain">\(each: lines + warnings + ways)</ul></section>
+            """
     }
 
     /// The option that a denial itself names; the console offers no other.

@@ -10,9 +10,9 @@ struct OverviewPage {
 
     var page: Page {
         guard !status.applications.isEmpty else {
-            let title = view.sight.isLive ? "No plan is applied yet" : "No application is known"
+            let title = view.sight.takesOrders ? "No plan is applied yet" : "No application is known"
             let next: HTML = "<p>Next: <code>holdfast plan apply FILE --reason WHY</code></p>"
-            return Page(title: title, main: "<h1>\(text: title)</h1>\(next, if: view.sight.isLive)")
+            return Page(title: title, main: "<h1>\(text: title)</h1>\(next, if: view.sight.takesOrders)")
         }
         let found = status.applications.filter { one in
             find.isEmpty

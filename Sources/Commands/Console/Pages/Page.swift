@@ -17,6 +17,8 @@ struct Page {
     var isLive = true
     /// Whether people write in it: then it is not loaded again without scripts.
     var hasFields = false
+    /// Why it lacks its facts.
+    var trouble: String?
 
     func reply(_ status: Int, _ view: Viewpoint) -> PageReply {
         let gone: HTML = """
@@ -26,14 +28,14 @@ struct Page {
             """
         let top: HTML = """
             <a class="skip" href="#main">To the content</a>
-            <div id="top">\(bar(view))<div id="alarm" role="alert">\(maybe: Self.alarm(view))</div>\
+            <div id="top">\(bar(view))<div id="alarm" role="alert">\(maybe: alarm(view))</div>\
             <div role="status">\(maybe: view.press.map(Self.said))</div></div>\(gone, if: isLive)
             """
-        let warning = view.sight.isLive ? "" : view.sight.isStale ? "No news: " : "No quorum: "
+        let warning = view.sight.takesOrders ? "" : view.sight.isStale ? "No news: " : "No quorum: "
         return reply(status, view.places, top: top, warning: warning)
     }
 
-    /// For a browser that has not signed in.
+    /// The frame; without `top` for a browser that has not signed in.
     func reply(_ status: Int, _ places: Places, top: HTML? = nil, warning: String = "") -> PageReply {
         let keys: HTML =
             "<footer><kbd>g</kbd> <kbd>a</kbd> applications · <kbd>g</kbd> <kbd>i</kbd> incidents · <kbd>/</kbd> find</footer>"
@@ -77,9 +79,11 @@ struct Page {
     }
 
     /// Its figures change each second, so screen readers are told only that it has come.
-    private static func alarm(_ view: Viewpoint) -> HTML? {
+    private func alarm(_ view: Viewpoint) -> HTML? {
         let sight = view.sight
-        guard !sight.isLive else { return nil }
+        guard !sight.takesOrders else {
+            return trouble.map { #"<p class="alarm"><b>This page is not up to date:</b> \#(text: $0)</p>"# }
+        }
         guard let status = sight.status, !sight.isStale else {
             let since: HTML? = sight.status.map { " This is how it was at \(text: view.times.clock($0.at))." }
             let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(sight.age))</span>"#
@@ -120,18 +124,17 @@ extension Page {
         return Page(title: "Sign in", layout: .narrow, main: main, isLive: false)
     }
 
-    static func trouble(_ title: String, _ message: String, way: HTML) -> Page {
-        Page(
-            title: title,
-            layout: .narrow,
-            main: "<h1>\(text: title)</h1><p>\(text: message)</p><p>\(way)</p>",
-            isLive: false
-        )
+    /// After a press that was not passed on.
+    static func undone(_ reason: String, written: String, way: HTML) -> Page {
+        let kept: HTML = #"<p class="lines">You had written: \#(text: written)</p>"#
+        let main: HTML = "<h1>Nothing was done</h1><p>\(text: reason).</p>\(kept, if: !written.isEmpty)<p>\(way)</p>"
+        return Page(title: "Nothing was done", layout: .narrow, main: main, isLive: false)
     }
 
-    /// It becomes the page that was asked for as soon as they answer.
-    static func waiting(_ reason: String) -> Page {
-        let title = "Waiting for the controllers"
-        return Page(title: title, main: "<h1>\(text: title)</h1><p>\(text: reason)</p>")
+    /// In place of a page that cannot be made now. It becomes that page as soon as it can; one that is open takes only its alarm.
+    static func missing(_ reason: String, _ view: Viewpoint) -> Page {
+        let title = "This cannot be shown now"
+        let main: HTML = "<h1>\(text: title)</h1><p>\(view.link("To the applications", to: view.places.overview))</p>"
+        return Page(title: title, main: main, trouble: reason)
     }
 }

@@ -12,6 +12,9 @@ struct Viewpoint: Sendable {
     /// The order that has led here.
     var press: OrderDesk.Press?
 
+    /// The reason of an order that is one press.
+    static let pressed = "pressed in the console"
+
     var times: TimeText { TimeText(now: sight.status?.at ?? Timestamp(milliseconds: 0)) }
 
     func link(_ text: some CustomStringConvertible, to place: String) -> HTML {
@@ -22,20 +25,22 @@ struct Viewpoint: Sendable {
     ///
     /// - Parameters:
     ///   - order: what it does.
-    ///   - seen: the loss that stands beside it.
+    ///   - seen: the cost that stands beside it.
     ///   - fields: where the person writes the reason or the text; without them the reason is that it was pressed.
+    ///   - isDenied: whether it cannot be given now. What was written stays in the form.
     /// - Returns: its form.
-    func form(_ order: ConsoleOrder, seen: SeenLoss? = nil, fields: HTML? = nil) -> HTML {
+    func form(_ order: ConsoleOrder, seen: SeenCost? = nil, fields: HTML? = nil, isDenied: Bool = false) -> HTML {
         let hidden: [(String, String?)] = [
             ("token", token), ("key", Entrance.secret()), ("order", order.text), ("back", here), ("seen", seen?.field),
-            ("written", fields == nil ? "pressed in the console" : nil),
+            ("written", fields == nil ? Self.pressed : nil),
         ]
         let inputs = hidden.compactMap { name, value -> HTML? in
             value.map { #"<input type="hidden" name="\#(text: name)" value="\#(text: $0)">"# }
         }
         return """
-            <form id="\(text: order.words.joined(separator: "."))" method="post" action="\(text: places.place(["order"]))">\(each: inputs)\(maybe: fields)\
-            <button\(" disabled", if: !sight.isLive)>\(text: order.label)</button></form>
+            <form id="\(text: order.words.joined(separator: "."))" method="post" action="\(text: places.place(["order"]))">\
+            \(each: inputs)\(maybe: fields)\
+            <button\(" disabled", if: isDenied || !sight.takesOrders)>\(text: order.label)</button></form>
             """
     }
 
@@ -48,5 +53,5 @@ struct Viewpoint: Sendable {
     func typed(_ command: String) -> HTML { #"<p class="soft typed">or type <code>\#(text: command)</code></p>"# }
 
     /// Why the buttons are off.
-    var off: HTML { "\(#"<p class="off">No order can be taken right now: see above.</p>"#, if: !sight.isLive)" }
+    var off: HTML { "\(#"<p class="off">No order can be taken right now: see above.</p>"#, if: !sight.takesOrders)" }
 }

@@ -1,4 +1,5 @@
 import CPages
+import Cryptography
 import Domain
 import OperatorAPI
 
@@ -63,15 +64,17 @@ final class Console: Sendable {
         let limit = Duration.seconds(path.count > 2 ? 20 : 3)
         let reply = await environment.result(within: limit) { [self] in
             do throws(CommandFailure) { return try await find(path, fields, view) } catch {
-                guard error.outcome == .noQuorumOrLeader else {
-                    let status = error.outcome == .usage ? 404 : error.outcome == .refused ? 409 : 502
-                    let way = view.link("To the applications", to: view.places.overview)
-                    return Page.trouble("This cannot be shown", error.message, way: way).reply(status, view)
-                }
-                return Page.waiting(error.message).reply(503, view)
+                let status =
+                    switch error.outcome {
+                    case .usage: 404
+                    case .refused: 409
+                    case .noQuorumOrLeader: 503
+                    case .done, .failed: 502
+                    }
+                return Page.missing(error.message, view).reply(status, view)
             }
         }
-        return reply ?? Page.waiting("They take long to answer.").reply(503, view)
+        return reply ?? Page.missing("the controllers take long to answer", view).reply(503, view)
     }
 
     private func find(
@@ -79,7 +82,9 @@ final class Console: Sendable {
         _ fields: [String: String],
         _ view: Viewpoint
     ) async throws(CommandFailure) -> PageReply {
-        guard let status = view.sight.status else { throw CommandFailure(.noQuorumOrLeader, "None has answered yet.") }
+        guard let status = view.sight.status else {
+            throw CommandFailure(.noQuorumOrLeader, "no controller has answered yet")
+        }
         let name = path.dropFirst().first ?? ""
         let page: Page
         switch (path.first, path.count) {
@@ -101,10 +106,10 @@ final class Console: Sendable {
             return try await report(IncidentID(name), as: path[2], view)
         case ("confirm", 1):
             let order = try ConsoleOrder(fields["order"] ?? "")
-            var dryRun: MoveView?
+            var dryRun: DryRun?
             if let move = order.move { dryRun = try await cluster.dryRun(move) }
-            page = ConfirmationPage(order: order, dryRun: dryRun, back: fields["back"], view: view).page
-        case _: throw CommandFailure(.usage, "There is no such page.")
+            page = ConfirmationPage(order: order, dryRun: dryRun, fields: fields, view: view).page
+        case _: throw CommandFailure(.usage, "there is no such page")
         }
         return page.reply(200, view)
     }
@@ -115,7 +120,7 @@ final class Console: Sendable {
         let document = try await IncidentReport(of: incident, from: cluster, at: environment.now).document
         guard file != "report" else { return Page.report(document, of: id, view).reply(200, view) }
         var reply = Self.file(file == "report.md" ? document.markdown : document.html, "text/plain")
-        reply.headers["content-disposition"] = "attachment; filename=\(Places.encoded(id.rawValue))-\(file)"
+        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode(id.rawValue))-\(file)"
         return reply
     }
 
@@ -125,22 +130,25 @@ final class Console: Sendable {
         var view = viewpoint
         view.here = view.places.own(fields["back"])
         let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
-        var (status, complaint) = (400, "The form is incomplete")
+        var (status, complaint, again) = (400, "The form is incomplete", view.here)
         do throws(CommandFailure) {
             let order = try ConsoleOrder(fields["order"] ?? "", written: written)
             if let key = fields["key"], key.count == 64 {
-                let outcome = await desk.take(order, key: key, seen: SeenLoss(field: fields["seen"]))
+                let outcome = await desk.take(order, key: key, seen: SeenCost(field: fields["seen"]))
                 guard case .heldBack(let why) = outcome else {
-                    return .seeOther("\(view.here)?said=\(Places.encoded(key))")
+                    return .seeOther("\(view.here)?said=\(PercentEncoding.encode(key))")
                 }
                 (status, complaint) = (409, why)
+                if order.move != nil {
+                    again = view.places.confirmation(of: order.text, back: view.here, written: written)
+                }
             }
         } catch {
             complaint = error.message
         }
         view.sight = await lookout.sight()
-        let way = view.link("Look again", to: view.here)
-        return Page.trouble("Nothing was done", "\(complaint).", way: way).reply(status, view)
+        let kept = written == Viewpoint.pressed ? "" : written
+        return Page.undone(complaint, written: kept, way: view.link("Look again", to: again)).reply(status, view)
     }
 
     private static func file(_ text: String, _ type: String) -> PageReply {

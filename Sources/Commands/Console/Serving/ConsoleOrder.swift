@@ -58,9 +58,11 @@ struct ConsoleOrder: Sendable {
 
     var move: MoveOrder? { if case .move(let order) = command { order } else { nil } }
 
-    /// Its side of a choice that is open now.
-    func choice(in status: StatusView?) -> Briefing.Choice? {
-        status?.applications.flatMap(\.told.choices).first { $0.command.map(Self.words) == words }
+    /// Where it is one side of a choice that is open now: for several applications, if it ends the freeze of all.
+    func choices(in status: StatusView?) -> [(application: ApplicationID, choice: Briefing.Choice)] {
+        (status?.applications ?? []).flatMap { one in
+            one.told.choices.filter { $0.command.map(Self.words) == words }.map { (one.application, $0) }
+        }
     }
 
     /// On its button: the act, never "OK".
@@ -70,7 +72,7 @@ struct ConsoleOrder: Sendable {
         case .retry(_, let step, _): "Retry \(step)"
         case .skip(_, let step, _): "Skip \(step)"
         case .abort(let execution, _): "Abort \(execution)"
-        case .move(let order): "Move \(order.application)\(order.target.map { " to \($0)" } ?? "")"
+        case .move(let order): "\(order.kind.act) \(order.application)\(order.target.map { " to \($0)" } ?? "")"
         case .freeze(let application, _, _): "Freeze \(application?.rawValue ?? "all applications")"
         case .unfreeze(let application, _): "End the freeze of \(application?.rawValue ?? "all applications")"
         case .declare(let application, let region, _): "Declare \(application) active in \(region)"
@@ -84,25 +86,12 @@ struct ConsoleOrder: Sendable {
     }
 }
 
-/// What a person was told that an order would lose, when they pressed its button.
-struct SeenLoss: Sendable {
-    /// `nil` where no figure stood there.
-    let loss: Duration?
-
-    init(_ loss: Duration?) { self.loss = loss }
-
-    init?(field: String?) {
-        guard let field else { return nil }
-        loss = Int32(field).map { .seconds($0) }
-    }
-
-    var field: String { loss.map { "\(($0.wholeMilliseconds + 999) / 1000)" } ?? "none" }
-
-    /// Why the person has to look again; `nil` if it is no worse now. Estimates waver by a little from second to second.
-    func objection(to now: Duration?) -> String? {
-        guard let loss else { return nil }
-        guard let now else { return "It is no longer known how many writes would be lost" }
-        let isWorse = now > loss + max(.seconds(2), loss / 10)
-        return isWorse ? "The loss of \(loss.text) has become \(now.roundedUp.text)" : nil
+extension MoveOrder.Kind {
+    var act: String {
+        switch self {
+        case .failover: "Fail over"
+        case .switchover: "Switch over"
+        case .failback: "Fail back"
+        }
     }
 }

@@ -12,8 +12,7 @@ struct Sight: Sendable {
     var failures: [String] = []
 
     var isStale: Bool { status == nil || age >= Self.staleAfter }
-    /// Whether orders can be given.
-    var isLive: Bool { !isStale && status?.canDecide == true }
+    var takesOrders: Bool { !isStale && status?.canDecide == true }
 
     /// live.js has the same.
     static let staleAfter = Duration.seconds(6)
@@ -123,22 +122,4 @@ actor Lookout {
     private static let period = Duration.milliseconds(900)
     private static let trustedFor = Duration.milliseconds(2500)
     private static let election = Duration.seconds(4)
-}
-
-extension CommandEnvironment {
-    /// What the work comes to; `nil` if it takes longer, and then it goes on.
-    func result<Value: Sendable>(
-        within limit: Duration,
-        of work: @escaping @Sendable () async -> Value
-    ) async -> Value? {
-        let (results, sink) = AsyncStream<Value>.makeStream()
-        let timer = Task {
-            try? await wait(limit)
-            sink.finish()
-        }
-        defer { timer.cancel() }
-        Task { sink.yield(await work()) }
-        for await result in results { return result }
-        return nil
-    }
 }

@@ -35,7 +35,7 @@ actor OrderDesk {
     ///   - key: of the form; a form that is sent again gets what came of the first time.
     ///   - seen: `nil` where no cost stood beside the button.
     /// - Returns: what has come of it within a moment.
-    func take(_ order: ConsoleOrder, key: String, seen: SeenLoss?) async -> Outcome {
+    func take(_ order: ConsoleOrder, key: String, seen: SeenCost?) async -> Outcome {
         if press(key) == nil {
             let work = Task { note(await carryOut(order, seen: seen), of: key) }
             presses = presses.suffix(Self.mostKept - 1) + [(key, Press(order: order), work)]
@@ -51,7 +51,7 @@ actor OrderDesk {
         if let index = presses.firstIndex(where: { $0.key == key }) { presses[index].press.outcome = outcome }
     }
 
-    private func carryOut(_ order: ConsoleOrder, seen: SeenLoss?) async -> Outcome {
+    private func carryOut(_ order: ConsoleOrder, seen: SeenCost?) async -> Outcome {
         do throws(CommandFailure) {
             if let seen, let objection = try await objection(to: order, seen: seen) { return .heldBack(objection) }
             let answer = try await cluster.send(order.command)
@@ -62,32 +62,38 @@ actor OrderDesk {
         }
     }
 
-    private func objection(to order: ConsoleOrder, seen: SeenLoss) async throws(CommandFailure) -> String? {
-        if let move = order.move {
-            let view = try await cluster.dryRun(move)
-            return view.waitsForLastWrite == true ? nil : seen.objection(to: view.loss?.loss)
-        }
+    private func objection(to order: ConsoleOrder, seen: SeenCost) async throws(CommandFailure) -> String? {
+        if let move = order.move { return seen.objection(to: SeenCost(try await cluster.dryRun(move).view)) }
         guard let status = try? await cluster.ask(.status) else {
             return "The controllers cannot tell now what it would cost"
         }
-        guard let choice = order.choice(in: status) else { return "Things have changed, and this is no longer asked" }
-        return seen.objection(to: choice.loss)
+        let choices = order.choices(in: status).map(\.choice)
+        return choices.isEmpty
+            ? "Things have changed, and this is no longer asked" : seen.objection(to: SeenCost(choices))
     }
 
     private static let mostKept = 1000
 }
 
+/// What a move would do.
+struct DryRun: Sendable {
+    let view: MoveView
+    /// What does not deny it, but speaks against it.
+    let warnings: [String]
+}
+
 extension Cluster {
-    /// What a move would do; one that is denied has its denials.
-    func dryRun(_ move: MoveOrder) async throws(CommandFailure) -> MoveView {
+    /// One that is denied has its denials.
+    func dryRun(_ move: MoveOrder) async throws(CommandFailure) -> DryRun {
         var order = move
         order.dryRun = true
         do throws(CommandFailure) {
-            guard case .move(let view) = try await send(.move(order)).body else { throw .otherVersion }
-            return view
+            let answer = try await send(.move(order))
+            guard case .move(let view) = answer.body else { throw .otherVersion }
+            return DryRun(view: view, warnings: answer.message.split(separator: "; ").dropFirst().map(String.init))
         } catch {
             guard case .move(let view) = error.view, !view.denials.isEmpty else { throw error }
-            return view
+            return DryRun(view: view, warnings: [])
         }
     }
 }

@@ -13,7 +13,9 @@ from world.answer import expect
 from world.browser import DESK, PHONE, Browser
 from world.cluster import PLAN
 from world.console import Console
-from world.plans import changed, with_hooks_before_dns
+from world.network import inside
+from world.plans import HOOK_STEP, PROMOTE_STEP, changed, with_planned_moves, with_steps_before_dns
+from world.postgres import Postgres, looked_at
 from world.regions import EAST, OPERATOR, WEST
 from world.world import World
 
@@ -23,10 +25,16 @@ HOSTILE = '<script>document.title="run"</script><img src=x onerror="document.tit
 
 def run(world: World) -> None:
     repaired = world.directory / "repaired"
-    deploy = hooks.Hook(world.directory, "deploy", f"sleep 1; [ -e {repaired} ] && exit\n"
-                        f"printf '%s\\033[2J\\n' '{HOSTILE}'; echo 'the registry does not answer'; exit 1")
-    plan = changed(with_hooks_before_dns(PLAN, "deploy"), "mode: automatic", "mode: approval")
-    world.begin(plan, hooks.of_serving_regions(deploy=deploy))
+    deploy = hooks.Hook(world.directory, "deploy", f"""sleep 2; [ -e {repaired} ] && exit
+        [ $HOLDFAST_ATTEMPT = 1 ] || printf '%s\\033[2J\\n' '{HOSTILE}'
+        echo 'the registry does not answer'; exit 1""")
+    steps = f"{PROMOTE_STEP}{HOOK_STEP.format(hook='deploy')}        needs: promote\n"
+    plan = with_planned_moves(with_steps_before_dns(looked_at(PLAN), steps, "deploy"))
+    world.build()
+    Postgres(world)
+    world.start_cluster(hooks.of_serving_regions(deploy=deploy))
+    world.apply_plan(changed(plan, "mode: automatic", "mode: approval"))
+    world.watch_until_ready()
     console, browser = Console(world), Browser(world)
     world.prove(the_address_lets_one_browser_in, console, browser)
     killed = world.prove(a_phone_has_the_five_answers_in_sight, browser)
@@ -56,8 +64,8 @@ def a_phone_has_the_five_answers_in_sight(world: World, browser: Browser) -> flo
     world.cluster.kill_region(EAST)
     browser.control("Yes")
     print(f"the question was on the page {time.time() - killed:.1f} s after the region had died")
-    answers = {"h1": "Customers cannot use printapp", ".lead": f"{EAST.name} has failed", "#did": "Nothing was moved",
-               "#decision": f"Go on in {WEST.name}".lower(), "#decision button": "Yes"}
+    answers = {"h1": "Customers cannot use printapp", ".lead": f"{EAST.name} has failed", "#did": "No runbook",
+               "#decision": "of writes", "#decision button": "Yes"}
     for selector, words in answers.items():
         expect(words in browser.text(selector) and browser.is_in_sight(selector), f"in sight: '{words}' in {browser.text(selector)}")
     browser.picture("console-phone")
@@ -119,6 +127,8 @@ def a_failed_step_is_read_and_retried_by_keyboard(world: World, browser: Browser
     browser.show(DESK)
     browser.picture("console-desk")
     browser.expect_usable()
+    browser.press_by_keyboard("Retry deploy")
+    browser.read(HOSTILE, ".lead")
     for link, words in ("Skip deploy", "Your reason"), (EAST.name, "0 of 2 agents report"), ("printapp-1", HOSTILE):
         browser.press_by_keyboard(link)
         browser.read(words)
@@ -150,26 +160,33 @@ def the_incident_gets_a_note_and_a_report(world: World, browser: Browser) -> Non
 
 def the_way_home_needs_no_script(world: World, browser: Browser) -> None:
     browser.keys("g", "a")
-    browser.press("Move here")
+    browser.press("Fail back to it")
     browser.read("Dry run: it is denied")
-    expect("Your reason" not in browser.text(), "a denied move has no button")
+    expect(not browser.script("return document.querySelector('button:enabled')"), "a denied move cannot be pressed")
+    browser.write("half a reason")
     browser.expect_usable()
     world.cluster.start_region(EAST)
+    browser.read("holdfast-agent database rejoin main", "#dry-run")
+    inside(EAST, world.cluster.binaries / "holdfast-agent", "database", "rejoin", "main", "--config",
+           world.directory / f"{EAST.agents[0]}.yaml")
     world.wait_until_movable()
     browser.read("Dry run: it can go")
+    expect(browser.script("return document.querySelector('label input').value") == "half a reason", "what was typed stays")
     console, plain = Console(world), Browser(world, has_scripts=False)
     plain.open(console.address)
     plain.write(console.address, "code")
     plain.press("Sign in")
-    plain.press("Move here")
+    plain.press("Fail back to it")
     plain.write("home again")
     began = time.time()
-    plain.press(f"Move printapp to {EAST.name}")
+    plain.press(f"Fail back printapp to {EAST.name}")
     world.expect_move(EAST, began)
     order = world.record("failover.proposalOpened", since=began)["cause"]["failback"]
     expect(order["reason"] == "home again", f"the reason is in the journal: {order}")
-    plain.read("all is well", "h1")
+    plain.read("Customers can use printapp", "h1")
     plain.end()
+    browser.wait_for("the other page to take no order for a move that is over",
+                     lambda: not browser.script("return document.querySelector('button:enabled')"))
 
 
 def what_is_too_much_is_closed(world: World, console: Console, browser: Browser) -> None:
@@ -187,7 +204,7 @@ def what_is_too_much_is_closed(world: World, console: Console, browser: Browser)
     for more in b"a: b\r\n" * 10_000 + b"\r\n", b"a: " + b"b" * 70_000 + b"\r\n\r\n", b"content-length: 999999\r\n\r\n" + bytes(999_999):
         expect(b" 401 " not in answer(head + more), f"a request of {len(more)} bytes is not looked at")
     crowd = [socket.create_connection(("127.0.0.1", console.port), 60) for _ in range(300)]
-    expect(crowd[-1].recv(1) == b"", "the 300th connection is closed")
+    expect(answer(head + b"\r\n") == b"", "one more connection is closed")
     for connection in crowd:
         connection.close()
     browser.wait_for("the console to answer again", lambda: b" 401 " in answer(head + b"\r\n"))

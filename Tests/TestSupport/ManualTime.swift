@@ -3,7 +3,7 @@ import Ports
 import Synchronization
 
 /// Time that moves only when a test moves it.
-final class ManualTime: TimeSource {
+package final class ManualTime: TimeSource {
     private struct Sleeper {
         var number: UInt64
         var end: Instant
@@ -18,12 +18,14 @@ final class ManualTime: TimeSource {
 
     private let state = Mutex(State())
 
-    var now: Moment {
+    package init() {}
+
+    package var now: Moment {
         let instant = state.withLock { $0.now }
         return Moment(instant: instant, wall: Timestamp(milliseconds: instant.sinceBoot.wholeMilliseconds))
     }
 
-    func sleep(until instant: Instant) async throws {
+    package func sleep(until instant: Instant) async throws {
         let number = state.withLock { state in
             state.lastSleeper += 1
             return state.lastSleeper
@@ -47,7 +49,7 @@ final class ManualTime: TimeSource {
         }
     }
 
-    func advance(by duration: Duration) {
+    package func advance(by duration: Duration) {
         let now = state.withLock { state in
             state.now = state.now + duration
             return state.now
