@@ -120,19 +120,13 @@ struct ConsoleOrderTests {
         #expect(page.contains("it can go, but read this") && page.contains("no hook deploy"))
     }
 
-    @Test func aDeniedMoveOffersOnlyWhatItsDenialsName() async throws {
+    @Test func aDeniedMoveOffersWhatItsDenialsNameWhereThatWouldLetItGo() async throws {
         let visit = try await Visit(night.controller())
-        night.move.withLock {
-            $0.denials = [
-                Denial(.dataLoss, "unknown (accept it with --override unknown-loss)"),
-                Denial(.targetHealth, "it is down"),
-            ]
-        }
+        night.move.withLock { $0.denials = [Denial(.dataLoss, "unknown (accept it with --override unknown-loss)")] }
         let page = await visit.get("confirm?order=failover+printapp").body
-        #expect(
-            page.contains("<button disabled>") && page.contains("accepting that any number of writes may be lost"),
-            "\(page)"
-        )
-        #expect(page.matches(of: /order=failover/).count == 1 && page.contains("--override%20unknown-loss&"), "\(page)")
+        #expect(page.contains("<button disabled>") && page.contains("accepting that any number of writes may be lost"))
+        #expect(page.contains("order=failover%20printapp%20--override%20unknown-loss&"), "\(page)")
+        night.move.withLock { $0.denials.append(Denial(.targetHealth, "it is down")) }
+        #expect(await !visit.get("confirm?order=failover+printapp").body.contains("order=failover"))
     }
 }

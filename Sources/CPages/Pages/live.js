@@ -16,7 +16,7 @@ function patch(old, fresh) {
   }
   // A press counts for the cost that stood there when its button came, not for one that has changed unnoticed.
   if (old.isEqualNode(fresh) || old.matches('input[name=seen]')) return
-  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name)
+  for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name) && name !== 'open') old.removeAttribute(name)
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value)
   patchChildren(old, fresh)
 }

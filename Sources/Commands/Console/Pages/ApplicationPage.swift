@@ -35,15 +35,16 @@ struct ApplicationPage {
 
     private func decision(_ briefing: Briefing) -> HTML {
         guard let waitsFor = briefing.waitsFor else { return "" }
-        let question = questions.first { isBriefed($0) }
+        // A question ends with the loss of when it was asked; its choices have that of now.
+        let heading = questions.first { isBriefed($0) }.map { $0.text.replacing(/\?; at most .*/, with: "?") }
         let mark = briefing.need == .patience ? Mark.go : Mark.ask
         // The command line ends with what it recommends; here that comes first.
         let advised = briefing.choices.filter { $0.command == briefing.next.command }
         let choices = advised + briefing.choices.filter { !advised.contains($0) }
         return """
             <section id="decision" class="answer\(" needed", if: briefing.need == .action)" aria-live="off">\
-            <p class="\(mark.ink.style)">\(mark.html()) Waits for\(" your answer", if: question != nil)</p>\
-            <h2>\(text: question?.text ?? waitsFor)</h2>\
+            <p class="\(mark.ink.style)">\(mark.html()) Waits for\(" your answer", if: heading != nil)</p>\
+            <h2>\(text: heading ?? waitsFor)</h2>\
             \(next(briefing.next), if: advised.isEmpty)\(each: choices.map { choice($0, in: briefing) })\(view.off)</section>
             """
     }

@@ -54,7 +54,9 @@ struct ConfirmationPage {
         let warnings = (run.warnings + accepted.map { "You accept that \($0)." }).map { one -> HTML in
             #"<li class="wait strong">\#(text: one)</li>"#
         }
-        let ways = run.view.denials.compactMap(Self.acceptance).unique.map { option -> HTML in
+        // Nothing is to be accepted for a move that would stay denied.
+        let options = run.view.denials.map(Self.acceptance)
+        let ways = (options.contains(nil) ? [] : options).compactMap(\.self).unique.map { option -> HTML in
             let meaning = GateOverride(rawValue: String(option.drop { $0 != " " }.dropFirst()))?.meaning
             let words = "Look again, accepting that \(meaning ?? "these writes are lost")"
             return "<li>\(view.asking(words, "\(order.text) \(option)", isButton: false))</li>"

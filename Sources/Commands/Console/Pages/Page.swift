@@ -73,7 +73,7 @@ struct Page {
     /// Always a time, since a page without scripts stays as it was loaded.
     private func age(_ view: Viewpoint) -> HTML {
         guard let status = view.sight.status else { return #"<p class="fresh bad">No news</p>"# }
-        let style: HTML = view.sight.isStale ? "bad" : isLive ? "" : "soft"
+        let style: HTML = !view.sight.takesOrders ? "bad" : isLive ? "" : "soft"
         let who: HTML = #" <span class="soft who">· from \#(text: status.controller)</span>"#
         return #"<p class="fresh \#(style)"><time>\#(text: view.times.clock(status.at))</time>\#(who)</p>"#
     }
@@ -88,25 +88,30 @@ struct Page {
             let since: HTML? = sight.status.map { " This is how it was at \(text: view.times.clock($0.at))." }
             let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(sight.age))</span>"#
             return """
-                <p class="alarm" id="stale"><b>No controller has answered\(lasting, if: sight.status != nil).</b>\(maybe: since) \
+                <div class="alarm" id="stale"><b>No controller has answered\(lasting, if: sight.status != nil).</b>\(maybe: since) \
                 If most controllers are down, the fences close within seconds, and nothing moves. If your own network is well, \
-                run <code>systemctl start holdfast-controller</code> on their hosts. \(text: sight.failures.joined(separator: "; "))</p>
+                run <code>systemctl start holdfast-controller</code> on their hosts.\(Self.why(sight.failures))</div>
                 """
         }
         let since = status.undecided.map { " since \(view.times.clock($0.since))" } ?? ""
         return """
-            <p class="alarm" id="alone"><b>No decisions are possible\(text: since):</b> \
-            \(text: status.undecided?.reason ?? "no controller leads"). Nothing moves, and nothing can be ordered. \
-            To see which controllers are there: <code>holdfast controllers</code></p>
+            <div class="alarm" id="alone"><b>No decisions are possible\(text: since).</b> \
+            Nothing moves, and nothing can be ordered, until most controllers and their store answer. To see which are there: \
+            <code>holdfast controllers</code>\(Self.why([status.undecided?.reason ?? "no controller leads"]))</div>
             """
+    }
+
+    /// They would fill a phone.
+    private static func why(_ reasons: [String]) -> HTML {
+        "\("<details><summary>Why</summary>\(HTML.list(reasons))</details>", if: !reasons.isEmpty)"
     }
 
     private static func said(_ press: OrderDesk.Press) -> HTML {
         let line: HTML = "<code>\(text: press.order.line)</code>"
         return switch press.outcome {
         case .onItsWay: #"<p class="said taken">\#(Mark.go.html()) <b>On its way:</b> \#(line)</p>"#
-        case .done(let message):
-            #"<p class="said taken">\#(Mark.ok.html()) <b>Done:</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
+        case .done(let message, let time):
+            #"<p class="said taken">\#(Mark.ok.html()) <b>Done at \#(text: TimeText(now: time).clock(time)):</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
         case .failed(let message), .heldBack(let message):
             #"<p class="said">\#(Mark.no.html()) <b>\#(text: message)</b><br>You had pressed: \#(line)</p>"#
         }

@@ -6,7 +6,7 @@ actor OrderDesk {
     /// What has come of a press.
     enum Outcome: Sendable {
         case onItsWay
-        case done(String)
+        case done(String, at: Timestamp)
         /// The controllers have refused it, or it is not known what they did.
         case failed(String)
         /// It was not sent.
@@ -56,7 +56,7 @@ actor OrderDesk {
             if let seen, let objection = try await objection(to: order, seen: seen) { return .heldBack(objection) }
             let answer = try await cluster.send(order.command)
             _ = await lookout.sight(isRenewed: true)
-            return .done(answer.message)
+            return .done(answer.message, at: environment.now)
         } catch {
             return .failed(error.message)
         }
