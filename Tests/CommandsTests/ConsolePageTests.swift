@@ -74,18 +74,23 @@ struct ConsolePageTests {
         #expect(await visit.get("confirm?order=approve+Q-8").body.contains("Promote it?"))
     }
 
-    @Test func anElectionIsNoAlarmButALostQuorumIs() async throws {
+    @Test func anElectionIsNoAlarmUntilItLasts() async throws {
         let visit = try await Visit(night.controller())
         _ = await visit.get()
-        night.status.withLock { $0 = Self.withoutQuorum }
+        night.status.withLock { $0?.leader = nil }
         visit.time.advance(by: .seconds(3))
         #expect(await !visit.get().body.contains("No decisions are possible"))
         visit.time.advance(by: .seconds(2))
+        #expect(await visit.get().body.contains("No decisions are possible"))
+    }
+
+    @Test func aLostQuorumIsSaidAtOnceAndOverWhenItIsBack() async throws {
+        let visit = try await Visit(night.controller())
+        _ = await visit.get()
+        night.status.withLock { $0 = Self.withoutQuorum }
+        visit.time.advance(by: .seconds(1))
         let page = await visit.get().body
-        #expect(
-            page.contains("No decisions are possible") && page.contains("etcd has no leader")
-                && !page.contains("<button>")
-        )
+        #expect(page.contains("No decisions are possible") && page.contains("etcd has no leader") && !page.contains("<button>"))
         night.status.withLock { $0 = Night.asking(loss: nil) }
         visit.time.advance(by: .seconds(1))
         #expect(await visit.get().body.contains("<button>Yes"))

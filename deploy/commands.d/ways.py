@@ -48,6 +48,7 @@ WAYS = {
     "holdfast approve": "asked; {}",
     "holdfast backup verify": "holdfast backup holdfast.backup; {}; rm holdfast.backup",
     "holdfast check": "{} || [ $? = 1 ]",
+    "holdfast console": "timeout --preserve-status 3 {}",
     "holdfast drill due": "{} || [ $? = 1 ]",
     "holdfast drill run": "free; {}",
     "holdfast executions abort": "stuck; {}; free",

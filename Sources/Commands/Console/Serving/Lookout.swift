@@ -78,8 +78,10 @@ actor Lookout {
     /// A controller that is cut off says nothing about the others, and an election is over before anybody could act on it.
     private var believed: Report? {
         guard let decided, let undecided else { return decided ?? undecided }
-        guard age(of: decided) >= Self.trustedFor, undecided.askedAt > decided.askedAt else { return decided }
-        return age(of: decided) < Self.election ? decided : undecided
+        guard undecided.askedAt > decided.askedAt else { return decided }
+        let isElection = undecided.status.undecided == nil
+        let patience = isElection ? Self.election : asking.isEmpty ? .zero : Self.trustedFor
+        return age(of: decided) < patience ? decided : undecided
     }
 
     private func ask(_ addresses: [String]) {
