@@ -62,7 +62,7 @@ class Picture:
     def draw(self, story, doing):
         size = shutil.get_terminal_size()
         head = self.head(story, size.columns)
-        room = max(1, size.lines - len(head) - 2)
+        room = max(1, size.lines - len(head) - 2 - sum(len(line) // size.columns for line in self.address))
         shown = self.lines[-room:]
         foot = paint(f"  {doing} …" if doing else f"  {self.KEYS}", "title", True)
         rows = head + shown + [""] * (room - len(shown)) + ["", foot]
@@ -83,8 +83,8 @@ class Picture:
         rows += [f"  customers  {paint(sparkline(rates), 'spark', True)}", ""]
         if self.address:
             rows.append(paint("  In a browser:", "dim", True))
-        # The screen does not break lines.
-        return rows + [line[start:start + columns] for line in self.address for start in range(0, len(line), columns)] + [""]
+        # Only these lines may go on in the next row, so that they can be copied whole.
+        return rows + [f"\033[?7h{line}\033[?7l" for line in self.address] + [""]
 
     def region(self, story, region):
         state = story.status.region(region.name)

@@ -24,10 +24,11 @@ struct ApplicationPage {
         let since: HTML? = briefing.since.map {
             #"<b class="bad">For \#(text: TimeText.short(status.at - $0))</b>, since \#(text: view.times.clock($0)). "#
         }
+        let holds = application.heldBy.prefix(2).map { hold -> HTML in " <b>Not moved:</b> \(text: hold.reason)." }
         let first = briefing.wrong.first ?? "It is active in \(application.activeRegion)"
         return """
             <section class="head"><h1 aria-live="polite">\(text: briefing.headline)</h1>\
-            <p class="lead">\(maybe: since)\(text: first).</p></section>
+            <p class="lead">\(maybe: since)\(text: first).\(each: holds)</p></section>
             """
     }
 
@@ -141,14 +142,18 @@ struct ApplicationPage {
     private var regions: HTML {
         let rows = application.regions.map { region -> HTML in
             let isActive = region.region == application.activeRegion
-            let mark = region.verdict.map { $0 == .healthy ? Mark.ok : Mark.no } ?? .ask
+            let mark =
+                region.verdict.map { $0 != .healthy ? Mark.no : region.failingChecks.isEmpty ? .ok : .ask } ?? .ask
+            let down =
+                region.failingChecks.isEmpty
+                ? "" : "; down: \(region.failingChecks.map(\.rawValue).joined(separator: ", "))"
             let role: HTML =
                 if isActive { "<b>active</b>" } else if region.role == .witness { "only watches" } else {
                     "\(each: moves(to: region))"
                 }
             return """
                 <tr><td>\(view.link(region.region, to: view.places.place(of: region.region, for: id)))</td>\
-                <td>\(mark.html()) \(HTML(region.judgement))</td><td>\(HTML(region.agentCount))</td>\
+                <td>\(mark.html()) \(HTML(region.judgement))\(text: down)</td><td>\(HTML(region.agentCount))</td>\
                 <td>\(HTML(region.guardians(isActive: isActive)))</td><td>\(role)</td></tr>
                 """
         }

@@ -17,19 +17,29 @@ struct ConfirmationPage {
         let act = dryRun.map { pinned($0.view) } ?? order
         let seen = dryRun.map { SeenCost($0.view) } ?? (choices.isEmpty ? nil : SeenCost(choices.map(\.choice)))
         let costs = choices.sorted { $0.choice.loss ?? .zero > $1.choice.loss ?? .zero }.map { "\($0): \($1.text)." }
-        let lines = (question + costs).map { line -> HTML in #"<p class="lead strong">\#(text: line)</p>"# }
+        let lines = (occasion + costs).map { line -> HTML in #"<p class="lead strong">\#(text: line)</p>"# }
         let form = view.form(act, seen: seen, fields: field, isDenied: dryRun?.view.denials.isEmpty == false)
+        // What holds for this case comes before the button, and what holds in general after it.
+        let help: HTML = #"<p class="lead" id="help">\#(text: order.help)</p>"#
+        let isUnexplained = lines.isEmpty && dryRun == nil
         let main: HTML = """
-            <section id="head"><h1>\(text: act.label)?</h1>\(each: lines)<p class="lead">\(text: order.help)</p></section>\
-            \(maybe: dryRun.map { run($0, view) })\(form)\(view.typed(act.line))\(view.off)\
+            <section id="head"><h1>\(text: act.label)?</h1>\(each: lines)\(help, if: isUnexplained)</section>\
+            \(maybe: dryRun.map { run($0, view) })\(form)\(view.typed(act.line))\(view.off)\(help, if: !isUnexplained)\
             <p id="back">\(view.link("Back, and do nothing", to: view.here))</p>
             """
         return Page(title: "\(act.label)?", layout: .narrow, main: main, hasFields: true)
     }
 
-    private var question: [String] {
-        guard case .answer(let id, _, _) = order.command else { return [] }
-        return view.sight.status?.questions.filter { $0.id == id }.map(\.text) ?? []
+    /// What the order answers or ends.
+    private var occasion: [String] {
+        guard let status = view.sight.status else { return [] }
+        switch order.command {
+        case .answer(let id, _, _): return status.questions.filter { $0.id == id }.map(\.text)
+        case .unfreeze(let id, _):
+            let freeze = id == nil ? status.freeze : status.applications.first { $0.application == id }?.freeze
+            return freeze.map { ["\($0.by) has frozen it: \($0.reason)"] } ?? []
+        case _: return []
+        }
     }
 
     /// The move goes where its dry run has said.
@@ -50,7 +60,8 @@ struct ConfirmationPage {
         let lines = MoveText.lines(run.view).map { line -> HTML in "<li>\(HTML(line))</li>" }
         let accepted =
             (order.move?.overrides.map(\.meaning) ?? [])
-            + [order.move?.acceptedLoss.map { "up to \($0.text) of writes are lost" }].compactMap(\.self)
+            + [order.move?.acceptedLoss.map { "up to \($0.text) of writes are lost, should the estimate still grow" }]
+            .compactMap(\.self)
         let warnings = (run.warnings + accepted.map { "You accept that \($0)." }).map { one -> HTML in
             #"<li class="wait strong">\#(text: one)</li>"#
         }

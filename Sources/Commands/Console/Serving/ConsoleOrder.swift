@@ -71,7 +71,7 @@ struct ConsoleOrder: Sendable {
         case .answer(_, let isApproved, _): isApproved ? "Yes, go on" : "No, do not go on"
         case .retry(_, let step, _): "Retry \(step)"
         case .skip(_, let step, _): "Skip \(step)"
-        case .abort(let execution, _): "Abort \(execution)"
+        case .abort(let execution, _): "Abort the runbook \(execution)"
         case .move(let order): "\(order.kind.act) \(order.application)\(order.target.map { " to \($0)" } ?? "")"
         case .freeze(let application, _, _): "Freeze \(application?.rawValue ?? "all applications")"
         case .unfreeze(let application, _): "End the freeze of \(application?.rawValue ?? "all applications")"
