@@ -50,7 +50,7 @@ scenarios:
 
 
 def measure(lab: Any, applications: int) -> dict[str, Any]:
-    return lose_their_region(lab, prepare(lab, applications))
+    return lose_their_region(lab, prepare(lab, applications), applications + 1)
 
 
 def prepare(lab: Any, applications: int) -> dict[str, int]:
@@ -70,14 +70,13 @@ def prepare(lab: Any, applications: int) -> dict[str, int]:
     return priorities
 
 
-def lose_their_region(lab: Any, priorities: dict[str, int]) -> dict[str, Any]:
-    applications = len(priorities)
+def lose_their_region(lab: Any, priorities: dict[str, int], moves: int) -> dict[str, Any]:
     killed = time.time()
     lab.kill(EAST)
-    ends = lab.wait("all applications to run elsewhere", PATIENCE, lambda: all_moved(lab, killed, applications + 1))
+    ends = lab.wait("all applications to run elsewhere", PATIENCE, lambda: all_moved(lab, killed, moves))
     moved = [priorities[fields["application"]] for at, kind, fields in lab.journal.events
              if kind == "failover.epochCommitted" and at > killed and fields["application"] in priorities]
-    return {"applications": applications, "first": round(ends[0] - killed, 1), "last": round(ends[-1] - killed, 1),
+    return {"applications": len(priorities), "first": round(ends[0] - killed, 1), "last": round(ends[-1] - killed, 1),
             "too_early": sum(priority >= place + AT_ONCE for place, priority in enumerate(moved))}
 
 

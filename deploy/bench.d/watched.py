@@ -28,16 +28,23 @@ def measure(lab: Any, applications: int, agents: int, is_watched: bool) -> dict[
     priorities = many.prepare(lab, applications)
     add_agents(lab, agents - len(AGENTS))
     facts = watch(lab) if is_watched else {}
-    return facts | many.lose_their_region(lab, priorities)
+    # The crowd goes on saying that the print shop is up, so that one stays.
+    return facts | many.lose_their_region(lab, priorities, applications)
 
 
 def add_agents(lab: Any, number: int) -> None:
     """In a region of their own, from which they watch one application."""
     region = Region("ap-south-1", WITNESS.address, [], False, WITNESS.network)
     plan = changed(PLAN, "    role: witness\n", f"    role: witness\n  {region.name}:\n    role: witness\n")
-    lab.order("plan", "apply", lab.cluster.plan_file(plan)).must_be(DONE)
     address = lab.cluster.seats[0].address
-    figures(Crowd(lab, region, address).report_to(address, number, 2 * many.PATIENCE))
+    # A plan may name only a region that has agents.
+    crowd = Crowd(lab, region, address)
+    first = crowd.report_to(address, 2, many.PATIENCE)
+    figures(first)
+    lab.order("plan", "apply", lab.cluster.plan_file(plan)).must_be(DONE)
+    first.kill()
+    crowd.assigned = crowd.assignment(address)
+    figures(crowd.report_to(address, number, 2 * many.PATIENCE))
     time.sleep(many.SETTLING)
 
 
