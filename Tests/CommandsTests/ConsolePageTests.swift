@@ -90,7 +90,8 @@ struct ConsolePageTests {
         night.status.withLock { $0 = Self.withoutQuorum }
         visit.time.advance(by: .seconds(1))
         let page = await visit.get().body
-        #expect(page.contains("No decisions are possible") && page.contains("etcd has no leader") && !page.contains("<button>"))
+        #expect(page.contains("No decisions are possible") && page.contains("etcd has no leader"))
+        #expect(!page.contains("<button>"))
         night.status.withLock { $0 = Night.asking(loss: nil) }
         visit.time.advance(by: .seconds(1))
         #expect(await visit.get().body.contains("<button>Yes"))

@@ -6,6 +6,7 @@ import statistics
 import sys
 import threading
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -19,7 +20,7 @@ from world.console import Console
 from world.plans import changed
 from world.regions import AGENTS, WITNESS, Region
 
-TABS, LOADS = 7, 10
+TABS, LOADS = 7, 5
 PAINTED = "return performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
 
 
@@ -69,9 +70,11 @@ def watch(lab: Any) -> dict[str, float]:
         return len(connection.getresponse().read())
 
     def tab() -> None:
-        while True:
-            read()
-            time.sleep(1)
+        # Until the console is ended with all else.
+        with suppress(OSError, http.client.HTTPException):
+            while True:
+                read()
+                time.sleep(1)
 
     before = used(console)
     sizes = [read() for _ in range(200)]

@@ -13,9 +13,9 @@ ROOT = Path(__file__).parents[2]
 PACKAGES = ROOT / f".build/python/lib/python3.{sys.version_info.minor}/site-packages"
 site.addsitedir(str(PACKAGES))
 
-from selenium import webdriver  # noqa: E402
-from selenium.common.exceptions import WebDriverException  # noqa: E402
-from selenium.webdriver.common.keys import Keys  # noqa: E402
+from selenium import webdriver
+from selenium.common.exceptions import WebDriverException
+from selenium.webdriver.common.keys import Keys
 
 PHONE, DESK = (390, 844), (1440, 900)
 AXE = PACKAGES / "axe_playwright_python/axe.min.js"
@@ -91,7 +91,12 @@ class Browser:
     def press_by_keyboard(self, label: str) -> None:
         """Tab until it has the focus, and Enter."""
         wanted = self.control(label)
-        self.wait_for(f"the focus to reach '{label}'", lambda: self.keys(Keys.TAB) or self.driver.switch_to.active_element == wanted)
+
+        def go_on() -> bool:
+            self.keys(Keys.TAB)
+            return bool(self.driver.switch_to.active_element == wanted)
+
+        self.wait_for(f"the focus to reach '{label}'", go_on)
         self.keys(Keys.ENTER)
 
     def is_in_sight(self, selector: str) -> bool:

@@ -97,7 +97,7 @@ final class Cluster: Sendable {
         }
         do throws(PortError) {
             let answer = try read(
-                try await link.ask(try Self.body(of: .status), patience: Self.shortPatience),
+                try await link.ask(try Self.body(of: .status), patience: Self.longPatience),
                 from: link
             )
             if answer.outcome == .done { preferred.withLock { $0 = link } }

@@ -49,7 +49,7 @@ actor Entrance {
         return nil
     }
 
-    /// - Parameter typed: the code, or the whole address.
+    /// Takes the code, or the whole address.
     func signIn(with typed: String) -> Attempt {
         let now = time.now.instant
         mistakes.removeAll { now - $0 >= .seconds(60) }

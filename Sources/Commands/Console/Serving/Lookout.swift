@@ -37,7 +37,8 @@ actor Lookout {
     /// The newest of a controller that can decide, and of one that cannot.
     private var decided: Report?
     private var undecided: Report?
-    private var askedAt: [String: Instant] = [:]
+    /// Before when a controller is not asked again.
+    private var restsUntil: [String: Instant] = [:]
     private var failures: [String: String] = [:]
     private var asking: Set<String> = []
     private var waiting: [Int: AsyncStream<Void>.Continuation] = [:]
@@ -53,11 +54,12 @@ actor Lookout {
     /// - Parameter isRenewed: asks even if it has just asked, as after an order.
     /// - Returns: what is known now.
     func sight(isRenewed: Bool = false) async -> Sight {
-        if isRenewed { askedAt = [:] }
+        if isRenewed { restsUntil = [:] }
         let trusted = decided.flatMap { age(of: $0) < Self.trustedFor && failures[$0.address] == nil ? $0 : nil }
+        let before = asking.count
         ask(trusted.map { [$0.address] } ?? addresses)
-        let isFresh = !isRenewed && trusted.map { age(of: $0) < Self.period } == true
-        if !isFresh, !asking.isEmpty { await waitForNews() }
+        // While a slow controller thinks, other readers take what it has said last.
+        if asking.count > before || !asking.isEmpty && (isRenewed || trusted == nil) { await waitForNews() }
         return present
     }
 
@@ -87,8 +89,7 @@ actor Lookout {
     private func ask(_ addresses: [String]) {
         for address in addresses where !asking.contains(address) {
             let began = now
-            guard askedAt[address].map({ began - $0 >= Self.period }) ?? true else { continue }
-            askedAt[address] = began
+            guard restsUntil[address].map({ $0 <= began }) ?? true else { continue }
             asking.insert(address)
             Task { take(await cluster.status(at: address), from: address, askedAt: began) }
         }
@@ -96,6 +97,8 @@ actor Lookout {
 
     private func take(_ result: Result<StatusView, CommandFailure>, from address: String, askedAt: Instant) {
         asking.remove(address)
+        // A controller that takes long has better things to do for as long again.
+        restsUntil[address] = max(askedAt + Self.period, now + min(now - askedAt, Sight.staleAfter))
         var isGood = false
         switch result {
         case .success(let status):
@@ -116,7 +119,7 @@ actor Lookout {
         let number = waits
         waiting[number] = waiter
         // A page that is opened after a pause would begin with an alarm.
-        let limit = present.isStale ? Self.trustedFor : Self.period
+        let limit = present.isStale ? Self.trustedFor : Self.period / 2
         _ = await environment.result(within: limit) { for await _ in news {} }
         waiting.removeValue(forKey: number)?.finish()
     }
