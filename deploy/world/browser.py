@@ -79,13 +79,16 @@ class Browser:
         return self.wait_for(f"'{label}' to press", lambda: self.driver.find_element("xpath", path))
 
     def press(self, label: str) -> None:
-        self.wait_for(f"'{label}' to be pressed", lambda: self.control(label).click() or True)
+        # In one go: between a look and a press, a busy machine can make the page stale and its buttons dead.
+        code = "return !arguments[0].disabled && (arguments[0].click(), true)"
+        self.wait_for(f"'{label}' to be pressed", lambda: self.script(code, self.control(label)))
 
     def write(self, text: str, field: str = "written") -> None:
         selector = f"[name={field}]:not([type=hidden])"
         self.wait_for("a field", lambda: self.driver.find_element("css selector", selector)).send_keys(text)
 
     def keys(self, *keys: str) -> None:
+        self.wait_for("the page's script", lambda: self.script("return document.readyState") == "complete")
         webdriver.ActionChains(self.driver, duration=0).send_keys(*keys).perform()
 
     def press_by_keyboard(self, label: str) -> None:

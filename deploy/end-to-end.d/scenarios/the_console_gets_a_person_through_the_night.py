@@ -67,7 +67,8 @@ def a_phone_has_the_five_answers_in_sight(world: World, browser: Browser) -> flo
     answers = {"h1": "Customers cannot use printapp", ".lead": f"{EAST.name} has failed", "#did": "No runbook",
                "#decision": "of writes", "#decision button": "Yes"}
     for selector, words in answers.items():
-        expect(words in browser.text(selector) and browser.is_in_sight(selector), f"in sight: '{words}' in {browser.text(selector)}")
+        browser.read(words, selector)
+    browser.wait_for("all answers to be in sight", lambda: all(map(browser.is_in_sight, answers)))
     browser.picture("console-phone")
     browser.expect_usable()
     return killed
@@ -76,6 +77,7 @@ def a_phone_has_the_five_answers_in_sight(world: World, browser: Browser) -> flo
 def other_sites_get_nowhere(world: World, console: Console, browser: Browser) -> None:
     """One on another port of the same host, which even knows the console's path and the form with its token."""
     form = browser.script("return document.querySelector('#decision form').outerHTML").replace('action="/', f'action="{base(console)}/')
+    form = form.replace(' disabled=""', "")
     cookies = []
 
     class Site(BaseHTTPRequestHandler):
