@@ -125,7 +125,7 @@ def a_failed_step_is_read_and_retried_by_keyboard(world: World, browser: Browser
     for words in "the step runs again", "the rest runs without what deploy does", "does not go back":
         browser.read(words, "#decision")
     browser.keys("g", "a")
-    browser.wait_for("the page to be loaded anew", lambda: "is approved" not in browser.text() and browser.control("Retry deploy"))
+    browser.wait_for("the page to be loaded again", lambda: "is approved" not in browser.text() and browser.control("Retry deploy"))
     browser.show(DESK)
     browser.picture("console-desk")
     browser.expect_usable()
