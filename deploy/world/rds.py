@@ -1,4 +1,4 @@
-"""Real servers behind the instances of moto: they are promoted, and made anew as replicas, when the instances are."""
+"""Real servers behind the instances of moto: they are promoted, and made replicas again, when the instances are."""
 
 import json
 import threading
