@@ -46,6 +46,8 @@ class Day:
         self.set_up()
         try:
             self.daylight.begin()
+            # The shop may have taken an order before its agent first closed the fence, which opens with the plan.
+            self.turns = [(self.servers.home, time.monotonic())]
             self.company.customer.start()
             self.moment("morning")
             self.daylight.clear()
