@@ -57,9 +57,7 @@ extension Operators {
             state.assignment.region == view.region && view.isOpen(for: application, at: now.instant)
         }.map(\.key)
         guard !served.isEmpty else { return nil }
-        let others = watch.agents.values.filter {
-            $0.region == view.region && $0.id != agent && $0.isConnected && !$0.isDrained
-        }
+        let others = watch.agents.all(in: view.region) { $0.id != agent && $0.isConnected && !$0.isDrained }
         let lost = served.filter { application in !others.contains { $0.isOpen(for: application, at: now.instant) } }
         let remedy = "to undo: holdfast agents undrain \(agent) --reason …"
         return lost.isEmpty

@@ -195,7 +195,7 @@ extension Operators {
         let application = state.plan.application
         let judge = watch.verdicts.judges[JudgedPair(application: application, region: region.id)]
         let suspected = judge?.suspected(by: state.plan.detection)
-        let expected = watch.agents.values.filter { $0.region == region.id && $0.isExpected(at: now.instant) }
+        let expected = watch.agents.all(in: region.id) { $0.isExpected(at: now.instant) }
         let heard = agentsHeard(in: region.id, by: state.plan.detection, at: now.instant)
         let guardians = heard.filter { $0.lease(of: application) != nil }
         let failing = heard.flatMap { $0.reports(on: application, subject: region.id) }.filter { $0.status == .down }
@@ -207,7 +207,7 @@ extension Operators {
             suspectedIn: suspected.map { max(.zero, $0.at - now.instant) },
             agentsExpected: expected.count,
             agentsHeard: heard.count,
-            agentsDrained: watch.agents.values.count { $0.region == region.id && $0.isDrained },
+            agentsDrained: watch.agents.all(in: region.id, where: \.isDrained).count,
             guardiansOpen: guardians.count { $0.isOpen(for: application, at: now.instant) },
             guardiansFenced: guardians.count { !$0.isOpen(for: application, at: now.instant) },
             failingChecks: Set(failing.map(\.check)).sorted()
@@ -215,8 +215,8 @@ extension Operators {
     }
 
     private func agentsHeard(in region: RegionID, by detection: Detection, at now: Instant) -> [AgentView] {
-        watch.agents.values.filter {
-            $0.region == region && $0.isExpected(at: now) && $0.hasReported && !people.isRefused($0.id)
+        watch.agents.all(in: region) {
+            $0.isExpected(at: now) && $0.hasReported && !people.isRefused($0.id)
                 && !$0.isUnheard(for: detection.silenceAfter, at: now)
         }
     }

@@ -102,7 +102,7 @@ extension People {
         guard let plan = cluster.applications[application]?.plan, let definition = plan.check(check) else {
             return true
         }
-        let reports = watch.agents.values.filter {
+        let reports = watch.agents(of: plan).filter {
             $0.isExpected(at: now.instant) && !watch.isForOthers(definition.uses, definition.with, than: $0)
         }.flatMap { $0.report?.checks ?? [] }.filter { $0.check == check && $0.application == application }
         return member.hasHeardEverybody(plan.detection) && !reports.isEmpty
@@ -123,7 +123,7 @@ extension People {
         for (application, state) in cluster.applications {
             let checks = Set(state.plan.checks.filter(\.isAboutBackups).map(\.id))
             guard !checks.isEmpty else { continue }
-            for agent in watch.agents.values where agent.isExpected(at: now) {
+            for agent in watch.agents(of: state.plan) where agent.isExpected(at: now) {
                 for report in agent.reports(on: application, subject: agent.region)
                 where report.status == .down && checks.contains(report.check) {
                     failing[.check(report.check, application), default: []].append(
@@ -181,8 +181,8 @@ extension People {
         guard let state = cluster.applications[application], state.plan.check(check)?.isCritical == false else {
             return false
         }
-        return watch.agents.values.contains { agent in
-            agent.region == state.assignment.region && agent.isExpected(at: now)
+        return watch.agents.all(in: [state.assignment.region]).contains { agent in
+            agent.isExpected(at: now)
                 && agent.reports(on: application, subject: agent.region).contains {
                     $0.check == check && $0.status == .down
                 }

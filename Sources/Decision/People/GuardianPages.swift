@@ -69,7 +69,7 @@ extension People {
 
     /// The incident ends when all agents that it names are back, however long that takes.
     private mutating func review(_ incident: Incident, about region: RegionID) {
-        let told = watch.agents.values.filter { $0.region == region && !$0.isDrained && incident.saysLost($0.id) }
+        let told = watch.agents.all(in: region) { !$0.isDrained && incident.saysLost($0.id) }
         let back = told.filter { $0.isHeard(within: Detection.patience, at: now.instant) }
         if back.count == told.count || !hasActive(in: region) {
             return settle(incident.subject, "no agent of \(region) is missing, or nothing is active there")

@@ -160,8 +160,10 @@ extension People {
         }
     }
 
-    fileprivate var shortages: [HostTrouble] {
-        watch.agents.all { $0.hello?.shortages.isEmpty == false && !$0.isDrained }.flatMap { agent in
+    fileprivate var shortages: [HostTrouble] { shortages(of: watch.agents.all { $0.hello?.shortages.isEmpty == false }) }
+
+    private func shortages(of agents: [AgentView]) -> [HostTrouble] {
+        agents.filter { !$0.isDrained }.flatMap { agent in
             (agent.hello?.shortages ?? []).map { shortage in
                 let name = "\(shortage.subject) on the host of agent \(agent.id)"
                 return HostTrouble(
@@ -185,9 +187,10 @@ extension People {
 
     /// What could spoil a failover of the application if nobody sees to it.
     func troubleOfHosts(of state: ApplicationState) -> [String] {
-        let regions = Set(state.plan.regions.map(\.id))
+        let regions = state.plan.regions.map(\.id)
         let store = cluster.openIncident(about: .store).map { "\($0.headline): holdfast incidents show \($0.id)" }
-        return [store].compactMap { $0 } + (refusals + shortages).filter { regions.contains($0.region) }.map(\.words)
+        let troubles = refusals.filter { regions.contains($0.region) } + shortages(of: watch.agents(of: state.plan))
+        return [store].compactMap { $0 } + troubles.map(\.words)
     }
 }
 

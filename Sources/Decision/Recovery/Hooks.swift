@@ -128,9 +128,9 @@ extension Recovery {
 
     /// The agents that run hooks for the application's runbooks. An absent agent is awaited until it would count as lost.
     func hookAgents(for application: ApplicationID) -> [HookAgent] {
-        let detection = cluster.applications[application]?.plan.detection ?? Detection()
-        let patience = detection.silenceAfter + detection.confirm
-        let agents = watch.agents.values.filter {
+        guard let plan = cluster.applications[application]?.plan else { return [] }
+        let patience = plan.detection.silenceAfter + plan.detection.confirm
+        let agents = watch.agents(of: plan).filter {
             !$0.isDrained && ($0.isConnected || $0.isExpected(at: now.instant))
         }
         return agents.map { agent in

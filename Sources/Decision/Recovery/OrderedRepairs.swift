@@ -89,6 +89,6 @@ extension Recovery {
             PlannedRegion(id: $0.id, role: .active, endpoints: $0.endpoints)
         }
         (plan.scenarios, plan.checks) = ([scenario], [])
-        return Lint.obstacles(to: plan, facts: watch.lintFacts(for: plan.application))
+        return Lint.obstacles(to: plan, facts: watch.equipment(for: plan))
     }
 }

@@ -4,6 +4,8 @@ import Runbook
 /// The agents that this controller knows, as it last heard them.
 struct KnownAgents: Sendable {
     private var views: SortedDictionary<AgentID, AgentView> = [:]
+    /// Where each region's agents stand among all, in order.
+    private var places: [RegionID: [Int]] = [:]
     private var observers = Observers()
     private var owners = HookOwners()
 
@@ -16,12 +18,41 @@ struct KnownAgents: Sendable {
         return all.indices.filter { fits(all[$0]) }.map { all[$0] }
     }
 
+    /// Those of some regions, in the order of their names. What is done for each application must not go through the agents of others.
+    func all(in regions: [RegionID]) -> [AgentView] {
+        let (all, own) = (values, regions.unique.compactMap { places[$0] })
+        guard own.count < places.count else { return all }
+        return (own.count == 1 ? own[0] : own.joined().sorted()).map { all[$0] }
+    }
+
+    func all(in region: RegionID, where fits: (AgentView) -> Bool) -> [AgentView] {
+        let all = values
+        return places[region, default: []].filter { fits(all[$0]) }.map { all[$0] }
+    }
+
+    /// The first by name outside of those regions that fits.
+    func first(outside regions: [RegionID], where fits: (AgentPulse) -> Bool) -> AgentView? {
+        let all = values
+        let firsts = places.filter { !regions.contains($0.key) }.compactMap { $0.value.first { fits(all[$0].pulse) } }
+        return firsts.min().map { all[$0] }
+    }
+
     mutating func add(_ view: AgentView) {
-        if let older = views[view.id] { owners.remove(older) }
+        let older = views[view.id]
+        if let older { owners.remove(older) }
         var view = view
         observers.admit(&view)
         views[view.id] = view
+        guard let place = views.index(of: view.id) else { return }
+        if let older {
+            places[older.region]?.removeAll { $0 == place }
+        } else {
+            places = places.mapValues { $0.map { $0 < place ? $0 : $0 + 1 } }
+        }
+        let before = places[view.region]?.count { $0 < place } ?? 0
+        places[view.region, default: []].insert(place, at: before)
     }
+
     mutating func disconnect(_ agent: AgentID) { changeConnection(agent) { $0.isConnected = false } }
 
     /// Whether a connected agent of the region has the hook.
@@ -194,8 +225,11 @@ extension AgentView {
 }
 
 extension Watch {
+    /// Those of the plan's regions: no others run its checks and steps.
+    func agents(of plan: Plan) -> [AgentView] { agents.all(in: plan.regions.map(\.id)) }
+
     /// Whether agents of the region are connected that are not enrolled yet.
-    func hasNewcomers(in region: RegionID) -> Bool { !agents.all { $0.isNewcomer && $0.region == region }.isEmpty }
+    func hasNewcomers(in region: RegionID) -> Bool { !agents.all(in: region, where: \.isNewcomer).isEmpty }
 
     /// An agent of which nothing has been heard, and whose results count from the present plans on.
     func newView(of agent: AgentID, in region: RegionID, waitingSince now: Instant) -> AgentView {
@@ -219,23 +253,32 @@ extension AgentReport {
 }
 
 extension Watch {
-    /// The facts that this controller knows for the lint of a plan.
-    func lintFacts(for application: ApplicationID?) -> LintFacts {
-        let known = agents.values.filter { $0.hello != nil && !$0.isDrained }.map { agent in
+    /// What the agents in a plan's regions have for its runbooks.
+    func equipment(for plan: Plan) -> LintFacts {
+        LintFacts(agents: facts(of: agents(of: plan), for: plan.application))
+    }
+
+    private func facts(of agents: [AgentView], for application: ApplicationID?) -> [LintFacts.Agent]? {
+        let known = agents.filter { $0.hello != nil && !$0.isDrained }.map { agent in
             LintFacts.Agent(
                 id: agent.id,
                 region: agent.region,
                 hooks: agent.hello?.hooks ?? [],
                 fence: agent.hello?.fences.first { $0.application == application },
                 fencesWithoutPlan: (agent.hello?.fences ?? []).map(\.application).filter {
-                    cluster.applications[$0] == nil
+                    cluster.applications.index(of: $0) == nil
                 },
                 hookDefects: agent.hello?.hookDefects ?? [:],
                 mostChecks: agent.hello?.mostChecks ?? AgentReport.mostChecks,
                 databases: application.map { agent.databases(of: $0) } ?? []
             )
         }
-        var facts = LintFacts(agents: known.isEmpty ? nil : known, controllers: knownControllers)
+        return known.isEmpty ? nil : known
+    }
+
+    /// The facts that this controller knows for the lint of a plan.
+    func lintFacts(for application: ApplicationID?) -> LintFacts {
+        var facts = LintFacts(agents: facts(of: agents.values, for: application), controllers: knownControllers)
         for agent in agents.values where agent.isEnrolled && !agent.isDrained && agent.hello == nil {
             facts.silentAgents[agent.region, default: 0] += 1
         }

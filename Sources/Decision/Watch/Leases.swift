@@ -71,9 +71,8 @@ extension Watch {
     mutating func takeOverDrains() {
         agents.note(cluster.agents)
         leases.noteDrains(in: cluster, at: now.instant)
-        for application in leases.keepers.keys {
-            inform(keeperOf: application, .drainsChanged(cluster.drained))
-        }
+        let drained = cluster.drained
+        for application in leases.keepers.keys { inform(keeperOf: application, .drainsChanged(drained)) }
     }
 
     private mutating func refreshGuarding(by plan: Plan) {

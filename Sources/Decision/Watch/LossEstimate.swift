@@ -160,7 +160,7 @@ extension Watch {
             by: state.plan.gauges(of: .replicationLag).map(\.id),
             from: state.assignment.region,
             in: target,
-            agents: agents.values,
+            agents: agents.all(in: [state.assignment.region, target]),
             silence: state.plan.detection.silenceAfter,
             mayWriteFor: mayWriteFor,
             writesEnded: writesEnded(of: state.plan.application),
@@ -172,7 +172,8 @@ extension Watch {
     /// (failure F13).
     func divergences(of state: ApplicationState, at now: Instant) -> [DivergenceView] {
         let silence = state.plan.detection.silenceAfter
-        let heard = agents.values.filter { $0.isHeard(within: silence, at: now) }
+        let agents = agents(of: state.plan)
+        let heard = agents.filter { $0.isHeard(within: silence, at: now) }
         return state.plan.gauges(of: .replicationLag).flatMap { check in
             let gauge = ReplicationView.Gauge(application: state.plan.application, check: check.id)
             let primaries = heard.compactMap { agent in agent.replication.primaries[gauge].map { (agent, $0) } }
@@ -187,7 +188,7 @@ extension Watch {
                 let promotion = database.map { DatabaseAction.promote.hook(for: DatabaseName($0)) }
                 let region = seen.first?.0.region
                 // The agent that could repair it may be away with its host.
-                let absent = agents.values.first { agent in
+                let absent = agents.first { agent in
                     agent.region == region && agent.isExpected(at: now) && !agent.isHeard(within: silence, at: now)
                         && rejoin.map { agent.hello?.hooks.contains($0) != false } ?? false
                 }

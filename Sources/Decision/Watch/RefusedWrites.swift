@@ -36,7 +36,7 @@ extension Watch {
     /// Why customers' writes fail where an application is active or is to be; `nil` where nothing is known to refuse them.
     func refusedWrites(to application: ApplicationID, in region: RegionID, at now: Instant) -> String? {
         // After a start of this controller, its agents have yet to say it.
-        if let absent = agents.all(where: { $0.region == region && $0.hello == nil && now < $0.returnsBy }).first {
+        if let absent = agents.all(in: region, where: { $0.hello == nil && now < $0.returnsBy }).first {
             return "agent \(absent.id) is not back yet"
         }
         return refusalOfDatabases(to: application, in: region)
@@ -44,7 +44,7 @@ extension Watch {
 
     /// The same, by those agents that are there.
     func refusalOfDatabases(to application: ApplicationID, in region: RegionID) -> String? {
-        let present = agents.all { $0.hello?.databases.isEmpty == false && $0.region == region && $0.isConnected }
+        let present = agents.all(in: region) { $0.hello?.databases.isEmpty == false && $0.isConnected }
         let databases = present.flatMap { agent in agent.databases(of: application).map { (agent.id, $0) } }
         for group in writtenDatabases.needed(of: application, among: databases.map(\.1)) {
             // One that cannot be asked may take them.

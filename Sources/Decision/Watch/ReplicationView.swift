@@ -144,7 +144,7 @@ struct StoppedStandby {
 
 extension Watch {
     func stoppedStandbys(of state: ApplicationState, at now: Instant) -> [StoppedStandby] {
-        let agents = agents.all {
+        let agents = agents(of: state.plan).filter {
             $0.isTroubled && !$0.stoppedSince.isEmpty && $0.region != state.assignment.region && $0.isExpected(at: now)
                 && $0.isHeard(within: state.plan.detection.silenceAfter, at: now)
         }

@@ -52,8 +52,11 @@ extension Watch {
         excuseSilence()
         self.agents.chooseObservers(silentFor: observerPatience, at: now.instant)
         verdicts.noteNothingNew(at: now.instant)
-        let agents = self.agents.values
+        var known: [Witnesses: [AgentView]] = [:]
         for state in cluster.applications.values {
+            let witnesses = Witnesses(regions: state.plan.regions.map(\.id), silence: state.plan.detection.silenceAfter)
+            let agents = known[witnesses] ?? self.agents(witnesses)
+            known[witnesses] = agents
             let picture = Picture(
                 of: state.plan.application,
                 planVersion: state.planVersion,
@@ -67,6 +70,19 @@ extension Watch {
         }
         publish(acknowledgements)
         noteEndedGrants()
+    }
+
+    /// On whom the verdicts for a plan rest; the same for many plans.
+    private struct Witnesses: Hashable {
+        var regions: [RegionID]
+        var silence: Duration
+    }
+
+    /// Of all agents in other regions it only counts that one is heard: then reports cross a border.
+    private func agents(_ witnesses: Witnesses) -> [AgentView] {
+        let outsider = agents.first(outside: witnesses.regions) { $0.isHeard(within: witnesses.silence, at: now.instant) }
+        let own = agents.all(in: witnesses.regions)
+        return outsider.map { own + [$0] } ?? own
     }
 
     /// While this controller hears only its own region, the fault is its own: that silence must not count afterwards.
@@ -219,10 +235,9 @@ extension Watch {
 
     /// Whether it hears agents of its own region only, or none: then it cannot tell its own trouble from that of others.
     func isBlind(at now: Instant) -> Bool {
-        let silence = cluster.applications.values.map(\.plan.detection.silenceAfter).min() ?? Detection().silenceAfter
-        return !agents.values.contains {
-            $0.region != settings.region && $0.hasReported && !$0.isUnheard(for: silence, at: now)
-        }
+        let states = cluster.applications.values
+        let silence = states.indices.map { states[$0].plan.detection.silenceAfter }.min() ?? Detection().silenceAfter
+        return agents.first(outside: [settings.region]) { $0.hasReported && !$0.isUnheard(for: silence, at: now) } == nil
     }
 
     /// While it is blind, the silence of its agents is its own fault.

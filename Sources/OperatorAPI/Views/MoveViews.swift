@@ -82,6 +82,8 @@ package struct ReadinessView: Hashable, Codable, Sendable {
     /// What does not stop a failover but is worth knowing: why none begins by itself, and what would stop a planned move; `nil` from
     /// controllers before this key.
     package var notes: [String]?
+    /// Since when at least something has been in the way; `nil` if nothing is, or it has only just been found.
+    package var since: Timestamp?
 
     package init(
         application: ApplicationID,
@@ -89,7 +91,8 @@ package struct ReadinessView: Hashable, Codable, Sendable {
         target: RegionID?,
         obstacles: [Obstacle],
         doubt: String? = nil,
-        notes: [String] = []
+        notes: [String] = [],
+        since: Timestamp? = nil
     ) {
         self.application = application
         self.active = active
@@ -97,6 +100,7 @@ package struct ReadinessView: Hashable, Codable, Sendable {
         self.obstacles = obstacles
         self.doubt = doubt
         self.notes = notes
+        self.since = since
         isReady = obstacles.isEmpty && doubt == nil
     }
 }

@@ -76,7 +76,7 @@ extension Briefer {
 
     /// Only the source knows that a slot has lost its log.
     private func warnings(ofSource check: CheckID) -> [String] {
-        watch.agents.all { $0.region == active }.flatMap { agent in
+        watch.agents.all(in: [active]).flatMap { agent in
             agent.reports(on: application, subject: active).filter { $0.check == check }
                 .compactMap(\.latest.warningText).map { "agent \(agent.id): \($0)" }
         }

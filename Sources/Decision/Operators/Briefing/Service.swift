@@ -31,7 +31,7 @@ extension Recovery {
     func activeGuardians(of state: ApplicationState) -> [AgentView] {
         guard state.plan.fencing == .lease else { return [] }
         let (region, application, now) = (state.assignment.region, state.plan.application, now.instant)
-        return watch.agents.all { $0.region == region && $0.isExpected(at: now) && $0.lease(of: application) != nil }
+        return watch.agents.all(in: region) { $0.isExpected(at: now) && $0.lease(of: application) != nil }
     }
 
     private func serviceByVerdict(on region: RegionID, of state: ApplicationState) -> Briefing.Service {

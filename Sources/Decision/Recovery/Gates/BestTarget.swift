@@ -88,9 +88,8 @@ extension Recovery {
     private func databases(notFencedBy scenario: Scenario, in source: RegionID, _ state: ApplicationState) -> [String] {
         let (plan, verdict) = (state.plan, watch.standingVerdict(on: source, of: state.plan.application))
         let isLost = verdict == .failed || verdict == .unreachable
-        let agents = watch.agents.values.filter { agent in
-            agent.region == source
-                && (agent.isHeard(within: plan.detection.silenceAfter, at: now.instant) || !isLost && agent.isConnected)
+        let agents = watch.agents.all(in: source) { agent in
+            agent.isHeard(within: plan.detection.silenceAfter, at: now.instant) || !isLost && agent.isConnected
         }
         return scenario.fencedDatabases.filter { database in
             plan.measures(database) ? !agents.contains { $0.takesWrites(database, of: plan) } : isLost && agents.isEmpty
@@ -118,7 +117,7 @@ extension Recovery {
     private func targetState(_ target: RegionID, from source: RegionID, _ state: ApplicationState) -> TargetState {
         let application = state.plan.application
         let assessment = watch.assessment(of: target, for: application)
-        let agents = watch.agents.values.filter { $0.region == target && $0.isConnected }
+        let agents = watch.agents.all(in: target, where: \.isConnected)
         // Backups grow old because their source is gone. That must not hold the failover that it calls for
         // (failure F11).
         let failing = agents.flatMap { $0.reports(on: application, subject: target) }
@@ -192,7 +191,7 @@ extension AgentView {
 extension Recovery {
     /// Databases that the application's runbooks are to promote there, but that follow no other server.
     func databasesWithoutSource(in region: RegionID, _ state: ApplicationState) -> [String] {
-        let seen = watch.agents.values.filter { $0.region == region && $0.isConnected }
+        let seen = watch.agents.all(in: region, where: \.isConnected)
         return state.plan.promotedDatabases.filter { database in
             seen.contains { $0.followsNobody(database, of: state.plan) }
         }

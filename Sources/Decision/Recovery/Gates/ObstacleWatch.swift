@@ -66,6 +66,17 @@ extension Recovery {
         obstacle.regions.contains { cluster.openIncident(about: .region($0, application)) != nil }
     }
 
+    /// The earliest time at which it is known that something was in the way. The incident has that of earlier leaders.
+    func obstructedSince(_ state: ApplicationState) -> Timestamp? {
+        let application = state.plan.application
+        let found = obstacleWatch.found[application]?.map(\.since).min().map { now.wall + ($0 - now.instant) }
+        let told = cluster.openIncident(about: .obstacles)?.timeline.first { entry in
+            entry.text.hasPrefix("\(application): ") || entry.text.contains("; \(application): ")
+        }
+        let freeze = cluster.freeze(of: application, at: now.wall)
+        return [found, found == nil ? nil : told?.at, state.lossSince, freeze?.since].compactMap(\.self).min()
+    }
+
     private static var interval: Duration { .seconds(30) }
     /// By then a host that was restarted is back, and a person who applies a plan has gone on.
     private static var patience: Duration { .seconds(300) }

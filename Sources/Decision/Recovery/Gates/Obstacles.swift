@@ -66,7 +66,8 @@ extension Recovery {
             target: target,
             obstacles: found.filter { doubt == nil || !$0.kind.restsOnReports }.map(\.view),
             doubt: doubt ?? (found.isEmpty ? self.doubt(afterMoveOf: state) : nil),
-            notes: notes(about: state) + (doubt == nil ? planned : [])
+            notes: notes(about: state) + (doubt == nil ? planned : []),
+            since: found.isEmpty ? nil : obstructedSince(state)
         )
     }
 
@@ -244,13 +245,13 @@ extension Recovery {
             return [target, state.assignment.region].contains(region.id) ? region : nil
         }
         (plan.scenarios, plan.checks) = ([scenario], [])
-        return Lint.obstacles(to: plan, facts: watch.lintFacts(for: plan.application))
+        return Lint.obstacles(to: plan, facts: watch.equipment(for: plan))
     }
 
     /// Where clients get around a closed fence, both sides may take writes.
     func gapsInFences(_ state: ApplicationState) -> [FoundObstacle] {
         guard state.plan.fencing != .none else { return [] }
-        return watch.agents.all { $0.isConnected && !$0.isDrained }.compactMap { agent in
+        return watch.agents(of: state.plan).filter { $0.isConnected && !$0.isDrained }.compactMap { agent in
             let fence = agent.hello?.fences.first { $0.application == state.plan.application }
             let view = fence?.gap.map { ReadinessView.Obstacle("agent \(agent.id) in \(agent.region): \($0)") }
             return view.map { FoundObstacle(.fence, $0, regions: [agent.region]) }
