@@ -97,7 +97,7 @@ package final class LocalAWS: Sendable {
     ///   - operation: such as `create_db_instance`.
     ///   - parameters: as JSON.
     /// - Returns: the answer as JSON.
-    /// - Throws: where moto has ended.
+    /// - Throws: where moto refuses it, or has ended.
     @discardableResult
     package func call(_ service: String, _ operation: String, _ parameters: String) throws -> String {
         try ask(["CALL", service, operation, parameters])
@@ -156,8 +156,9 @@ package final class LocalAWS: Sendable {
         try turn.withLock { _ in
             try input.write(contentsOf: Data((words.joined(separator: "\t") + "\n").utf8))
             let answer = Self.line(from: output)
-            guard !answer.isEmpty else {
-                throw CocoaError(.fileWriteUnknown, userInfo: [NSLocalizedDescriptionKey: "moto has ended"])
+            guard !answer.isEmpty, !answer.hasPrefix("failed: ") else {
+                let reason = answer.isEmpty ? "moto has ended" : answer
+                throw CocoaError(.fileWriteUnknown, userInfo: [NSLocalizedDescriptionKey: reason])
             }
             return answer
         }

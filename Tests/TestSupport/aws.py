@@ -13,8 +13,8 @@ its rights (aws_strict.py). ANSWERS ZONE tells the sets that its name servers an
 CALL SERVICE OPERATION JSON does as boto3 does, as a user who may do everything, and tells the answer as JSON. SERVICE@REGION is the one of
 another region. STATE INSTANCE REGION WORD lets a database on RDS be in that state; SOURCES tells whose replica each is.
 VERSION FUNCTION NUMBER WORD does the same for Lambda.
-The words of a line are separated by tabs. PLACE is BUCKET/KEY. Each answer is one line, 0 where there is nothing to tell. A list comes
-in pages of 20 keys.
+The words of a line are separated by tabs. PLACE is BUCKET/KEY. Each answer is one line, 0 where there is nothing to tell, or `failed:`
+and why. A list comes in pages of 20 keys.
 """
 import collections
 import datetime
@@ -205,7 +205,7 @@ def main():
     print(key.access_key_id, key.secret_access_key, flush=True)
     for line in sys.stdin:
         order, *words = line.rstrip("\n").split("\t")
-        answer = {
+        carry_out = {
             "PUT": lambda: put(store, *words),
             "DELETE": lambda: delete(store, *words),
             "ARCHIVE": lambda: archive(store, *words),
@@ -227,7 +227,12 @@ def main():
             "ANSWERS": lambda: json.dumps(aws_front.shown(strict.steering.chosen(zones.get_hosted_zone(*words)))),
             "RACE": lambda: race(*words),
             "FAULT": lambda: fail(front, *words),
-        }[order]()
+        }[order]
+        # Other tests go on with the same server.
+        try:
+            answer = carry_out()
+        except Exception as error:
+            answer = f"failed: {error!r}"
         print(answer or 0, flush=True)
 
 

@@ -5,6 +5,7 @@ of this host.
 """
 import copy
 import datetime
+import threading
 from typing import Any, ClassVar
 from urllib.parse import parse_qs, urlsplit
 from weakref import WeakKeyDictionary
@@ -67,6 +68,14 @@ class Rules:
     restore = RDSBackend.restore_db_instance_to_point_in_time
     describe = RDSResponse.describe_db_instances
     address = DBInstance.address.fget
+    act = RDSResponse.call_action
+    turn = threading.RLock()
+
+    @staticmethod
+    def call_action(response: RDSResponse) -> Any:
+        """One request at a time: a look of one test would find a renaming half done that a look of another has set off."""
+        with Rules.turn:
+            return Rules.act(response)
 
     @staticmethod
     def create_db_instance(backend: RDSBackend, settings: dict[str, Any]) -> DBInstance:
@@ -217,7 +226,7 @@ def install() -> None:
     for owner, names in (
         (RDSBackend, ("create_db_instance", "create_db_instance_read_replica", "promote_read_replica", "modify_db_instance",
                       "reboot_db_instance", "stop_db_instance", "restore_db_instance_to_point_in_time")),
-        (RDSResponse, ("describe_db_instances", "describe_db_instance_automated_backups")),
+        (RDSResponse, ("call_action", "describe_db_instances", "describe_db_instance_automated_backups")),
     ):
         for name in names:
             setattr(owner, name, getattr(Rules, name))

@@ -40,7 +40,10 @@ class AWS:
             if self.process.stdin:
                 self.process.stdin.write("\t".join(words) + "\n")
                 self.process.stdin.flush()
-            return self.read().strip()
+            answer = self.read().strip()
+        if answer.startswith("failed: "):
+            raise Failure(f"{words[0]} {answer}")
+        return answer
 
     def call(self, service: str, operation: str, **parameters: Any) -> dict[str, Any]:
         """Does what boto3 does, as a user who may do everything; `SERVICE@REGION` is the one of another region."""
