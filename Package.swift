@@ -66,10 +66,13 @@ let package = Package(
             swiftSettings: small
         ),
 
+        // Keeps the threads of a program at its own priority.
+        .target(name: "CPriority"),
+
         // Programs: the only place where adapters meet shells.
         .target(
             name: "Program",
-            dependencies: ["Domain", "Ports", "Host", "TLS", arguments, logging, signals],
+            dependencies: ["CPriority", "Domain", "Ports", "Host", "TLS", arguments, logging, signals],
             swiftSettings: small
         ),
         .executableTarget(
@@ -90,6 +93,7 @@ let package = Package(
             dependencies: [
                 "Domain", "Decision", "Ports", "Controller", "ConfigurationFile", "Program", "PlanFile",
                 "LineTransport", "TLS", "StoreSQLite", "StoreEtcd", "Providers", "HTTP", "Host", "JournalFormat",
+                "Cryptography",
                 arguments, logging,
             ],
             linkerSettings: smallProgram
@@ -98,7 +102,7 @@ let package = Package(
             name: "holdfast",
             dependencies: [
                 "Domain", "Ports", "Commands", "LineTransport", "TLS", "Host", "StoreSQLite", "StoreEtcd",
-                "JournalFormat", "ConfigurationFile", "HTTP", nio, signals,
+                "JournalFormat", "ConfigurationFile", "HTTP", "CPriority", nio, signals,
             ],
             linkerSettings: smallProgram
         ),

@@ -1,5 +1,7 @@
 """A guardian keeps its lease when it or its controller is restarted: the fence stays open, and no page is sent."""
 
+import os
+import subprocess
 import time
 
 from world.answer import expect
@@ -14,8 +16,16 @@ AWAY = LONG_LEASE + 2
 
 def run(world: World) -> None:
     world.begin(world.with_long_leases(PLAN))
+    world.prove(all_threads_keep_the_priority_of_their_unit)
     world.prove(a_guardian_goes_on_with_the_lease_of_the_one_before)
     world.prove(the_only_controller_may_be_away_for_longer_than_a_lease)
+
+
+def all_threads_keep_the_priority_of_their_unit(world: World) -> None:
+    for name in CONTROLLER, EAST.agents[0]:
+        process = world.cluster.program(name).process.pid
+        states = subprocess.run(["ps", "-L", "-o", "nice=", "-p", str(process)], capture_output=True, text=True, check=True).stdout.split()
+        expect(len(states) > 1 and set(states) == {str(os.getpriority(os.PRIO_PROCESS, process))}, f"those of {name} have {states}")
 
 
 def a_guardian_goes_on_with_the_lease_of_the_one_before(world: World) -> None:

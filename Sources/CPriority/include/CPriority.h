@@ -1,0 +1,1 @@
+// Nothing is called here: CPriority.c takes effect by being linked.
