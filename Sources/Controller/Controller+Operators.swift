@@ -14,37 +14,20 @@ extension Controller {
     private func handle(_ request: OperatorRequest) async {
         let number = requests.enter(request.id)
         do {
-            let command = try OperatorJSON.command(from: request.body)
-            requests.note(command.names, of: number)
-            switch command {
-            case .journal(let after, let limit, let kinds):
-                await showJournal(after: after, limit: limit, to: kinds, for: number)
-            case .backup(let after): await showBackup(after: after, for: number)
-            case .testChannel(let channel, let application):
-                test(channel, of: application, by: request.from, for: number)
-            case .applyPlan(let source, let fileName, let reason, let dryRun, let overrides):
-                let reading = ports.plans.parse(text: source, fileName: fileName)
-                let facts = machine?.lintFacts(for: reading.plan?.application) ?? LintFacts()
-                let present = reading.plan.flatMap { machine?.cluster.applications[$0.application]?.plan }
-                var offer = await judge(
-                    reading,
-                    replacing: present,
-                    facts,
-                    source: source,
-                    reason: reason,
-                    dryRun: dryRun
-                )
-                offer.overrides = overrides ?? []
-                handle(.planOffered(number, by: request.from, offer))
-            case .status, .ready:
-                guard let machine else { return }
-                let effects = await Self.effects(
-                    of: .asked(number, by: request.from, command),
-                    in: machine,
-                    at: ports.time.now
-                )
-                for case .answer(let number, let answer) in effects { reply(answer, to: number) }
-            case let command: handle(.asked(number, by: request.from, command))
+            let call = try OperatorJSON.call(from: request.body)
+            let (command, digest) = (call.command, call.token.map { ports.digest?($0) ?? "" })
+            switch machine?.admission(
+                of: command,
+                by: request.from,
+                may: request.role,
+                showing: digest,
+                at: ports.time.now
+            ) {
+            case nil: return
+            case .refused(let answer): reply(answer, to: number)
+            case .admitted(let name):
+                requests.note(command.names, of: number)
+                await carryOut(command, key: try call.orderKey(of: name), by: name, for: number)
             }
         } catch {
             reply(
@@ -57,7 +40,31 @@ extension Controller {
         }
     }
 
-    /// Asks a copy of the machine, beside the actor: some questions look at every agent for every application.
+    private func carryOut(_ command: OperatorCommand, key: OrderKey?, by name: OperatorName, for number: RequestNumber)
+        async
+    {
+        switch command {
+        case .journal(let after, let limit, let kinds):
+            await showJournal(after: after, limit: limit, to: kinds, for: number)
+        case .pastPlan(let application, let version): await showPlan(of: application, version, for: number)
+        case .backup(let after): await showBackup(after: after, for: number)
+        case .testChannel(let channel, let application): test(channel, of: application, by: name, for: number)
+        case .applyPlan(let source, let fileName, let reason, let dryRun, let overrides):
+            let reading = ports.plans.parse(text: source, fileName: fileName)
+            let facts = machine?.lintFacts(for: reading.plan?.application) ?? LintFacts()
+            let present = reading.plan.flatMap { machine?.cluster.applications[$0.application]?.plan }
+            var offer = await judge(reading, replacing: present, facts, source: source, reason: reason, dryRun: dryRun)
+            offer.overrides = overrides ?? []
+            handle(.planOffered(number, by: name, offer, key: key))
+        case .status, .ready, .census, .someAgents:
+            guard let machine else { return }
+            let effects = await Self.effects(of: .asked(number, by: name, command), in: machine, at: ports.time.now)
+            for case .answer(let number, let answer) in effects { reply(answer, to: number) }
+        case _: handle(.asked(number, by: name, command, key: key))
+        }
+    }
+
+    /// Asks a copy of the machine, beside the actor: some questions look at every agent, or at every application.
     private static func effects(
         of question: ControllerMachine.Event,
         in machine: ControllerMachine,
@@ -98,8 +105,29 @@ extension Controller {
             for index in records.indices { records[index].event = records[index].event.readable(by: kinds) }
             reply(OperatorAnswer(.done, "", body: .journal(records)), to: number)
         } catch {
-            let outcome: OperatorAnswer.Outcome = error.code == .unavailable ? .noQuorumOrLeader : .failed
-            reply(OperatorAnswer(outcome, error.message), to: number)
+            reply(OperatorAnswer(unread: error), to: number)
+        }
+    }
+
+    /// The state has the text of the newest version only, and knows where the journal has the others.
+    private func showPlan(of application: ApplicationID, _ version: PlanVersion, for number: RequestNumber) async {
+        let lack =
+            "the plan of \(application) has no version \(version): holdfast plan history \(application) lists them"
+        let revisions = machine?.cluster.applications[application]?.revisions
+        guard let position = revisions?.last(where: { $0.version == version })?.position else {
+            return reply(OperatorAnswer(.usage, lack), to: number)
+        }
+        do throws(PortError) {
+            let record = try await ports.store.records(after: JournalPosition(position.rawValue - 1), limit: 1).first
+            guard case .plan(.applied(version, let plan, let source, _, _))? = record?.event,
+                plan.application == application
+            else { return reply(OperatorAnswer(.usage, lack), to: number) }
+            reply(
+                OperatorAnswer(.done, "", body: .plan(PlanView(version: version, source: source, plan: plan))),
+                to: number
+            )
+        } catch {
+            reply(OperatorAnswer(unread: error), to: number)
         }
     }
 
@@ -119,11 +147,12 @@ extension Controller {
         guard let request = requests.take(number) else { return }
         var answer = answer
         machine?.cluster.pointOutUnknownName(among: request.names, in: &answer)
-        // Of ten thousand agents it is a second's work, in which others would wait for their answers.
-        if machine != nil, case .agents = answer.body {
-            return begin { [answer] in await $0.write(answer, to: request.id) }
+        switch answer.body {
+        // Of thousands of agents or hundreds of applications it is long work, in which others would wait for their answers.
+        case .agents where machine != nil, .status where machine != nil:
+            begin { [answer] in await $0.write(answer, to: request.id) }
+        case _: ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
         }
-        ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
     }
 
     private nonisolated func write(_ answer: OperatorAnswer, to request: OperatorRequest.ID) async {
@@ -222,6 +251,21 @@ extension Controller: LinkDesk {
     package func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) {
         let person = machine?.reader(of: channel) ?? name ?? OperatorName(channel.rawValue)
         handle(.acknowledgedByLink(LinkAcknowledgement(of: id, on: channel, by: person)))
+    }
+}
+
+extension OperatorCall {
+    fileprivate func orderKey(of name: OperatorName) throws -> OrderKey? {
+        guard let key, !command.isQuestion else { return nil }
+        let order = String(decoding: try OperatorJSON.body(of: OperatorCall(command)), as: UTF8.self)
+        return OrderKey(by: name, text: key, order: String(order.fingerprint, radix: 16))
+    }
+}
+
+extension OperatorAnswer {
+    /// The journal could not be read.
+    fileprivate init(unread error: PortError) {
+        self.init(error.code == .unavailable ? .noQuorumOrLeader : .failed, error.message)
     }
 }
 

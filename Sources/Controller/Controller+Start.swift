@@ -84,7 +84,8 @@ extension Controller {
             let since = "since \(obstacle.since): \(obstacle.reason)"
             answer.message = "\(settings.id) waits for the coordination store, \(since)"
         }
-        let command = try? OperatorJSON.command(from: request.body)
+        // No token is known yet.
+        let command = (try? OperatorJSON.call(from: request.body)).flatMap { $0.token == nil ? $0.command : nil }
         if command == .status {
             answer.body = .status(.beforeTheStart(of: settings.id, obstacle: start.obstacle, at: now))
         } else if command == .agents {

@@ -210,7 +210,7 @@ package actor Controller {
 
     private static let notWritten = OperatorAnswer(
         .noQuorumOrLeader,
-        "leadership was lost and the journal cannot be written: nothing was done; see holdfast status, and try again"
+        "leadership was lost and the journal cannot be written: this try has done nothing; see holdfast status, and try again"
     )
 
     private func publishOpinions() async {
@@ -241,6 +241,8 @@ package struct ControllerPorts: Sendable {
     package var rotas: (any RotaReader)?
     /// Makes the links in pages; `nil` where they have none.
     package var links: (any LinkMaker)?
+    /// `nil` where no token is good.
+    package var digest: TokenDigest?
 
     package init(
         time: any TimeSource,
@@ -253,7 +255,8 @@ package struct ControllerPorts: Sendable {
         backups: (any BackupSource)? = nil,
         supervisor: any ServiceManager = NoServiceManager(),
         rotas: (any RotaReader)? = nil,
-        links: (any LinkMaker)? = nil
+        links: (any LinkMaker)? = nil,
+        digest: TokenDigest? = nil
     ) {
         self.time = time
         self.store = store
@@ -266,5 +269,6 @@ package struct ControllerPorts: Sendable {
         self.supervisor = supervisor
         self.rotas = rotas
         self.links = links
+        self.digest = digest
     }
 }

@@ -15,13 +15,18 @@ package final class WebServer: Sendable {
         /// By their names in small letters; the values of one name have a comma between them.
         package var headers: [String: String] = [:]
         package var body: [UInt8] = []
+        /// The IP address that it has come from.
+        package var peer = ""
     }
 
-    package struct Reply: Hashable, Sendable {
+    package struct Reply: Sendable {
         package var status: Int
         package var contentType: String
         package var headers: [String: String]
         package var body: String
+        /// Makes the body go on until this gives `nil`. The next piece is asked for when the last has been sent, so a slow reader
+        /// costs no memory.
+        package var more: (@Sendable () async -> String?)?
 
         package init(
             status: Int,
@@ -47,7 +52,8 @@ package final class WebServer: Sendable {
     ///   - host: an IP address of this host.
     ///   - port: 0 for any free one.
     ///   - mostConnections: those above are closed at once.
-    ///   - longestBody: a connection that sends more is closed.
+    ///   - mostFromOneAddress: the same for those of one peer.
+    ///   - longestBody: a connection that sends more is told so, and closed.
     ///   - tls: what encrypts new connections; `nil` for plain HTTP.
     ///   - group: where it runs.
     ///   - answer: answers each request.
@@ -57,6 +63,7 @@ package final class WebServer: Sendable {
         host: String,
         port: Int,
         mostConnections: Int,
+        mostFromOneAddress: Int = .max,
         longestBody: Int,
         tls: ReloadableTLS? = nil,
         group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton,
@@ -68,9 +75,12 @@ package final class WebServer: Sendable {
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    let count = connections.value.add(1, ordering: .relaxed).newValue
-                    channel.closeFuture.whenComplete { _ in connections.value.subtract(1, ordering: .relaxed) }
-                    guard count <= mostConnections else { throw ChannelError.operationUnsupported }
+                    let peer = channel.remoteAddress?.ipAddress ?? ""
+                    let (all, own) = connections.add(1, from: peer)
+                    channel.closeFuture.whenComplete { _ in connections.add(-1, from: peer) }
+                    guard all <= mostConnections, own <= mostFromOneAddress else {
+                        throw ChannelError.operationUnsupported
+                    }
                     let pipeline = channel.pipeline.syncOperations
                     if let tls { try pipeline.addHandler(TLSHandler(context: tls.current, role: .server)) }
                     var limits = NIOHTTPDecoderLimitConfiguration()
@@ -111,7 +121,17 @@ package final class WebServer: Sendable {
 }
 
 private final class ConnectionCount: Sendable {
-    let value = Atomic(0)
+    private let counts = Mutex<[String: Int]>([:])
+
+    /// - Returns: how many there are now, and how many of that peer.
+    @discardableResult
+    func add(_ change: Int, from peer: String) -> (all: Int, own: Int) {
+        counts.withLock { counts in
+            let own = counts[peer, default: 0] + change
+            counts[peer] = own > 0 ? own : nil
+            return (counts.values.reduce(0, +), own)
+        }
+    }
 }
 
 /// Why a program cannot listen: what happened, and what to do about it.
@@ -159,10 +179,13 @@ private final class RequestHandler: ChannelInboundHandler {
         switch unwrapInboundIn(data) {
         case .head(let head): (self.head, body) = (head, [])
         case .body(let bytes):
+            guard var refused = head else { return }
             guard body.count + bytes.readableBytes <= longestBody else {
                 // The end of the request may be on its way here.
                 head = nil
-                return context.close(promise: nil)
+                refused.headers.replaceOrAdd(name: "connection", value: "close")
+                let reply = WebServer.Reply(status: 413, body: "a request may have \(longestBody) bytes\n")
+                return respond(to: refused, with: reply, context)
             }
             body += bytes.readableBytesView
         case .end:
@@ -172,8 +195,10 @@ private final class RequestHandler: ChannelInboundHandler {
                 method: head.method.rawValue,
                 target: head.uri,
                 headers: headers,
-                body: body
+                body: body,
+                peer: context.remoteAddress?.ipAddress ?? ""
             )
+            restartTimer(context)
             answer(request, context.eventLoop).assumeIsolated().whenComplete { [self] result in
                 let reply = try? result.get()
                 respond(to: head, with: reply ?? WebServer.Reply(status: 500, body: "no answer\n"), context)
@@ -186,18 +211,39 @@ private final class RequestHandler: ChannelInboundHandler {
 
     private func respond(to request: HTTPRequestHead, with reply: WebServer.Reply, _ context: ChannelHandlerContext) {
         var head = HTTPResponseHead(version: .http1_1, status: HTTPResponseStatus(statusCode: reply.status))
+        let more = request.method == .HEAD ? nil : reply.more
+        let staysOpen = request.isKeepAlive && more == nil
         head.headers = [
-            "content-type": reply.contentType, "content-length": "\(reply.body.utf8.count)",
-            "cache-control": "no-store",
-            "connection": request.isKeepAlive ? "keep-alive" : "close",
+            "content-type": reply.contentType, "cache-control": "no-store",
+            "connection": staysOpen ? "keep-alive" : "close",
         ]
+        if more == nil { head.headers.add(name: "content-length", value: "\(reply.body.utf8.count)") }
         for (name, value) in reply.headers.sorted(by: <) { head.headers.add(name: name, value: value) }
         context.write(wrapOutboundOut(.head(head)), promise: nil)
-        if request.method != .HEAD {
-            context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: reply.body)))), promise: nil)
+        if let more { return send(reply.body, then: more, context) }
+        if request.method != .HEAD { context.write(part(reply.body), promise: nil) }
+        end(staysOpen: staysOpen, context)
+    }
+
+    private func send(
+        _ piece: String,
+        then more: @escaping @Sendable () async -> String?,
+        _ context: ChannelHandlerContext
+    ) {
+        let loop = context.eventLoop
+        let next = context.writeAndFlush(part(piece)).flatMap { loop.makeFutureWithTask { await more() } }
+        next.assumeIsolated().whenSuccess { [self] piece in
+            guard context.channel.isActive else { return }
+            restartTimer(context)
+            if let piece { send(piece, then: more, context) } else { end(staysOpen: false, context) }
         }
+    }
+
+    private func part(_ text: String) -> NIOAny { wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: text)))) }
+
+    private func end(staysOpen: Bool, _ context: ChannelHandlerContext) {
         let written = context.writeAndFlush(wrapOutboundOut(.end(nil)))
-        guard !request.isKeepAlive else { return }
+        guard !staysOpen else { return }
         let channel = context.channel
         written.whenComplete { _ in channel.close(promise: nil) }
     }

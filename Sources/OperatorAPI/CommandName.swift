@@ -14,6 +14,7 @@ package enum CommandName: Hashable, Sendable {
     case drill(DrillID, of: ApplicationID)
     case scenario(ScenarioID, of: ApplicationID)
     case group(DNSGroupID, of: ApplicationID)
+    case token(TokenName)
 
     /// As the operator wrote it.
     package var text: String {
@@ -29,6 +30,7 @@ package enum CommandName: Hashable, Sendable {
         case .drill(let name, _): name.rawValue
         case .scenario(let name, _): name.rawValue
         case .group(let name, _): name.rawValue
+        case .token(let name): name.rawValue
         }
     }
 
@@ -49,6 +51,7 @@ package enum CommandName: Hashable, Sendable {
         case .question: "there is no open question \(numbered(among: known, listedBy: "holdfast status"))"
         case .drill(_, let application): "\(application) has no drill \(misspelt(among: known))"
         case .scenario(_, let application): "\(application) has no scenario \(misspelt(among: known))"
+        case .token: "there is no token \(misspelt(among: known))"
         case .group(_, let application): "\(application) has no DNS group \(misspelt(among: known))"
         }
     }

@@ -21,12 +21,19 @@ package struct OperatorAnswer: Hashable, Codable, Sendable {
     /// Which name in a refused command is wrong, and which was probably meant. People read this line in place of ``message``.
     /// `nil` if all names are right, and from controllers before this key.
     package var unknownName: String?
+    /// `nil` where the command itself was looked at.
+    package var refusal: CallRefusal?
 
     package init(_ outcome: Outcome, _ message: String, body: OperatorView? = nil, leader: String? = nil) {
         self.outcome = outcome
         self.message = message
         self.body = body
         self.leader = leader
+    }
+
+    package init(refusal: CallRefusal, _ message: String) {
+        self.init(.refused, message)
+        self.refusal = refusal
     }
 }
 
@@ -44,10 +51,12 @@ package struct ActionReport: Encodable {
 }
 
 /// A view without the envelope that says which one it is: the caller knows.
-private struct UnwrappedView: Encodable {
-    let view: OperatorView
+package struct UnwrappedView: Encodable {
+    private let view: OperatorView
 
-    func encode(to encoder: any Encoder) throws { try view.content.encode(to: encoder) }
+    package init(_ view: OperatorView) { self.view = view }
+
+    package func encode(to encoder: any Encoder) throws { try view.content.encode(to: encoder) }
 }
 
 extension OperatorAnswer.Outcome {

@@ -1,6 +1,6 @@
 import Domain
 
-// All that operators can ask and order. A new question is a case of `OperatorCommand` with its line in `nature`, a member of
+// All that operators can ask and order. A new question is a case of `OperatorCommand` with its lines in `nature` and `needs`, a member of
 // `OperatorQuestion`, and a case of `OperatorView` with its line in `content`. All three are in this file.
 
 /// An operator's command to a controller. The certificate tells who the operator is.
@@ -10,6 +10,9 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case status
     case explain(region: RegionID)
     case agents
+    case someAgents(AgentFilter)
+    /// How many agents of each region are well, and which checks are down.
+    case census
     /// Whether a failover of each application would succeed now.
     case ready
     /// The possible data loss of the active regions.
@@ -17,6 +20,10 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     /// The same for the last days, with the durations of recoveries.
     case objectivesHistory(ApplicationID)
     case showPlan(application: ApplicationID, version: PlanVersion?)
+    /// Who has applied each version of a plan, when and why.
+    case planHistory(ApplicationID)
+    /// Any version that was ever applied.
+    case pastPlan(ApplicationID, version: PlanVersion)
     /// Applies the text of a plan, or only shows the changes.
     /// - Parameter overrides: what the person accepts; `nil` for nothing.
     case applyPlan(source: String, fileName: String, reason: String, dryRun: Bool, overrides: [PlanOverride]? = nil)
@@ -65,6 +72,10 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case backup(after: JournalPosition)
     case controllers
     case changeControllers(ControllerChange, reason: String)
+    case tokens
+    /// - Parameter digest: SHA-256 of the token, in hexadecimal.
+    case addToken(TokenName, digest: String, may: OperatorRole, lasts: Duration, reason: String)
+    case removeToken(TokenName, reason: String)
 
     /// Whether it only asks and changes nothing, so that it may be repeated at another controller.
     package var isQuestion: Bool { !nature.changes }
@@ -72,13 +83,30 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     /// What it names that has to be there, the wider first.
     package var names: [CommandName] { nature.names.compactMap { $0 } }
 
+    /// The least role that allows it.
+    package var needs: OperatorRole {
+        switch self {
+        case .status, .explain, .agents, .someAgents, .census, .ready, .objectives, .objectivesHistory, .showPlan,
+            .planHistory, .pastPlan, .incidents, .incident, .followUps, .executions, .execution, .drills, .journal,
+            .backup, .controllers, .tokens:
+            .look
+        case .move, .run: isQuestion ? .look : .act
+        case .answer, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan: .answer
+        // Even the dry run of a plan has the controller open the files and addresses that it names.
+        case .applyPlan, .abort, .retry, .skip, .drill, .freeze, .unfreeze, .drain, .undrain, .declare, .adoptDNS,
+            .testChannel, .changeControllers, .addToken, .removeToken:
+            .act
+        }
+    }
+
     private var nature: (changes: Bool, names: [CommandName?]) {
         switch self {
         case .status, .agents, .ready, .objectives, .incidents, .followUps, .executions, .drills, .journal, .backup,
-            .controllers:
+            .controllers, .someAgents, .census, .tokens:
             (changes: false, names: [])
         case .explain(let region): (changes: false, names: [.region(region, of: nil)])
-        case .objectivesHistory(let application): (changes: false, names: [.application(application)])
+        case .objectivesHistory(let application), .planHistory(let application), .pastPlan(let application, _):
+            (changes: false, names: [.application(application)])
         case .showPlan(let application, let version):
             (changes: false, names: [.application(application), version.map { .version($0, of: application) }])
         case .incident(let id): (changes: false, names: [.incident(id)])
@@ -89,11 +117,12 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
         case .run(let scenario, let application, _, let dryRun):
             (changes: !dryRun, names: [.application(application), .scenario(scenario, of: application)])
 
-        case .finishAction, .changeControllers: (changes: true, names: [])
+        case .finishAction, .changeControllers, .addToken: (changes: true, names: [])
         case .acknowledge(let id), .note(let id, _), .resolve(let id, _), .handOver(let id, _):
             (changes: true, names: [.incident(id)])
         case .promise(_, _, _, let incident, let application):
             (changes: true, names: [incident.map(CommandName.incident), application.map(CommandName.application)])
+        case .removeToken(let name, _): (changes: true, names: [.token(name)])
         case .reviewPlan(let application, _): (changes: true, names: [.application(application)])
         case .abort(let id, _): (changes: true, names: [.execution(id)])
         case .retry(let id, let step, _), .skip(let id, let step, _):
@@ -128,6 +157,20 @@ package struct OperatorQuestion<Answer: Sendable>: Sendable {
     package static var ready: OperatorQuestion<[ReadinessView]> { .init(.ready) }
     package static var executions: OperatorQuestion<[ExecutionView]> { .init(.executions) }
     package static var drills: OperatorQuestion<[DrillView]> { .init(.drills) }
+    package static var census: OperatorQuestion<CensusView> { .init(.census) }
+    package static var tokens: OperatorQuestion<[TokenView]> { .init(.tokens) }
+
+    package static func agents(_ filter: AgentFilter) -> OperatorQuestion<[AgentStateView]> {
+        .init(filter == AgentFilter() ? .agents : .someAgents(filter))
+    }
+
+    package static func planHistory(_ application: ApplicationID) -> OperatorQuestion<[PlanRevision]> {
+        .init(.planHistory(application))
+    }
+
+    package static func pastPlan(of application: ApplicationID, version: PlanVersion) -> OperatorQuestion<PlanView> {
+        .init(.pastPlan(application, version: version))
+    }
 
     package static func explain(_ region: RegionID) -> OperatorQuestion<ExplanationView> {
         .init(.explain(region: region))
@@ -185,6 +228,9 @@ package enum OperatorView: Hashable, Codable, Sendable {
     case readiness([ReadinessView])
     case backup(BackupPage)
     case followUps(FollowUpsView)
+    case census(CensusView)
+    case planHistory([PlanRevision])
+    case tokens([TokenView])
 
     /// The value in it.
     var content: any Encodable & Sendable {
@@ -209,6 +255,9 @@ package enum OperatorView: Hashable, Codable, Sendable {
         case .readiness(let views): views
         case .backup(let page): page
         case .followUps(let view): view
+        case .census(let view): view
+        case .planHistory(let revisions): revisions
+        case .tokens(let views): views
         }
     }
 }
@@ -230,7 +279,7 @@ package enum ControllerChange: Hashable, Codable, Sendable {
 
 /// An order to move an application to another region.
 package struct MoveOrder: Hashable, Codable, Sendable {
-    package enum Kind: String, Hashable, Codable, Sendable {
+    package enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
         case failover
         case switchover
         case failback

@@ -3,12 +3,15 @@ import FoundationEssentials
 
 /// Operators' commands and their answers as the JSON documents that travel in `chunk` frames (handbook, 4.1).
 package enum OperatorJSON {
-    package static func body(of command: OperatorCommand) throws -> [UInt8] {
-        [UInt8](try JSONEncoder().encode(command))
+    /// Equal calls are equal bytes.
+    package static func body(of call: OperatorCall) throws -> [UInt8] {
+        let encoder = JSONEncoder()
+        encoder.outputFormatting = .sortedKeys
+        return [UInt8](try encoder.encode(Envelope(call: call)))
     }
 
-    package static func command(from body: [UInt8]) throws -> OperatorCommand {
-        try JSONDecoder().decode(OperatorCommand.self, from: Data(body))
+    package static func call(from body: [UInt8]) throws -> OperatorCall {
+        try JSONDecoder().decode(Envelope.self, from: Data(body)).call
     }
 
     /// An answer that cannot be written becomes one that says so: the operator waits for it.
@@ -24,5 +27,27 @@ package enum OperatorJSON {
 
     package static func answer(from body: [UInt8]) throws -> OperatorAnswer {
         try JSONDecoder().decode(OperatorAnswer.self, from: Data(body))
+    }
+}
+
+/// A command alone stands by itself. With a token or a key it stands below `call`, which a controller that would ignore them cannot read.
+private struct Envelope: Codable {
+    let call: OperatorCall
+
+    private enum Keys: CodingKey {
+        case call
+    }
+
+    init(call: OperatorCall) { self.call = call }
+
+    init(from decoder: any Decoder) throws {
+        let inner = try decoder.container(keyedBy: Keys.self).decodeIfPresent(OperatorCall.self, forKey: .call)
+        call = try inner ?? OperatorCall(OperatorCommand(from: decoder))
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        guard call.token != nil || call.key != nil else { return try call.command.encode(to: encoder) }
+        var fields = encoder.container(keyedBy: Keys.self)
+        try fields.encode(call, forKey: .call)
     }
 }

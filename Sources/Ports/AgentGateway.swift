@@ -75,13 +75,16 @@ package struct OperatorRequest: Hashable, Sendable, Identifiable {
 
     package var id: ID
     package var from: OperatorName
+    /// What the certificate allows.
+    package var role: OperatorRole
     /// UTF-8, at most 16 MiB (handbook, 4.1).
     package var body: [UInt8]
     package var time: Instant
 
-    package init(id: ID, from name: OperatorName, body: [UInt8], at time: Instant) {
+    package init(id: ID, from name: OperatorName, may role: OperatorRole, body: [UInt8], at time: Instant) {
         self.id = id
         from = name
+        self.role = role
         self.body = body
         self.time = time
     }

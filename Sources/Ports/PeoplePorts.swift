@@ -53,3 +53,6 @@ package protocol RotaReader: Sendable {
     /// - Throws: ``PortError`` when the rota cannot be read, or names no contact.
     func turn(by rota: Rota, among contacts: [Contact], at time: Timestamp) async throws(PortError) -> Turn
 }
+
+/// Makes of a token what the journal has of it.
+package typealias TokenDigest = @Sendable (_ token: String) -> String

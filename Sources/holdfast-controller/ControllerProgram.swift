@@ -1,6 +1,7 @@
 import ArgumentParser
 import ConfigurationFile
 import Controller
+import Cryptography
 import Decision
 import Domain
 import HTTP
@@ -79,7 +80,8 @@ struct ControllerProgram: AsyncParsableCommand {
                 backups: store.backups,
                 supervisor: supervisor,
                 rotas: CalendarRotaReader(),
-                links: links
+                links: links,
+                digest: { SHA256(of: $0.utf8).hex }
             ),
             logger: logger
         )

@@ -56,10 +56,10 @@ struct BrokenGlass {
             )
             let uris = try CertificateProof.prove(holder, to: try TLSContext(file.tls.mutualTLS)).peerURIs
             let identities = uris.compactMap { PeerIdentity(uri: $0, cluster: file.cluster) }
-            if uris.count == 1, case .operator(let name)? = identities.first { return name }
+            if uris.count == 1, case .operator(let name, .act)? = identities.first { return name }
             throw TLSError(
                 .peerRefused,
-                "it is of \(uris.joined(separator: ", ")), not of an operator of \(file.cluster)"
+                "it is of \(uris.joined(separator: ", ")), not of an operator of \(file.cluster) who may act"
             )
         } catch {
             throw PortError(.conditionFailed, "\(files.certificate): \(error)")

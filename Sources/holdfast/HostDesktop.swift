@@ -3,37 +3,34 @@ import Foundation
 import HTTP
 import NIOCore
 import Ports
+import TLS
 
-/// The loopback interface and the browser of the machine that the command runs on.
+/// The network and the browser of the machine that the command runs on.
 enum HostDesktop {
-    static func serve(port: Int, answer: @escaping Desktop.Answer) async throws(PortError) -> Int {
+    static func serve(at place: Listener, answer: @escaping Desktop.Answer) async throws(PortError) -> Int {
+        let tls = try context(of: place)
         do throws(ListeningFailure) {
             let server = try await WebServer.listen(
-                host: "127.0.0.1",
-                port: port,
+                host: place.host,
+                port: place.port,
                 mostConnections: 256,
-                longestBody: longestForm
+                mostFromOneAddress: tls == nil ? .max : 64,
+                longestBody: longestBody,
+                tls: tls
             ) { request, loop in
-                loop.makeFutureWithTask {
-                    let reply = await answer(
-                        PageRequest(
-                            method: request.method,
-                            target: request.target,
-                            headers: request.headers,
-                            body: request.body
-                        )
-                    )
-                    return WebServer.Reply(
-                        status: reply.status,
-                        contentType: reply.type,
-                        headers: reply.headers,
-                        body: reply.body
-                    )
-                }
+                loop.makeFutureWithTask { WebServer.Reply(await answer(PageRequest(request))) }
             }
             return server.port
         } catch {
-            throw PortError(.unavailable, "cannot listen on 127.0.0.1:\(port): \(error)")
+            throw PortError(.unavailable, "cannot listen on \(place.host):\(place.port): \(error)")
+        }
+    }
+
+    private static func context(of place: Listener) throws(PortError) -> ReloadableTLS? {
+        guard let files = place.tls else { return nil }
+        let identity = TLSConfiguration.Identity(certificateFile: files.certificate, keyFile: files.key)
+        do throws(TLSError) { return ReloadableTLS(try TLSContext(.site(identity: identity))) } catch {
+            throw PortError(.rejected, error.message)
         }
     }
 
@@ -71,6 +68,25 @@ enum HostDesktop {
         }
     }
 
-    /// A long note, with three characters for each byte.
-    private static let longestForm = 256 * 1024
+    /// The longest plan, as JSON.
+    private static let longestBody = 2 << 20
+}
+
+extension PageRequest {
+    fileprivate init(_ request: WebServer.Request) {
+        self.init(
+            method: request.method,
+            target: request.target,
+            headers: request.headers,
+            body: request.body,
+            peer: request.peer
+        )
+    }
+}
+
+extension WebServer.Reply {
+    fileprivate init(_ reply: PageReply) {
+        self.init(status: reply.status, contentType: reply.type, headers: reply.headers, body: reply.body)
+        more = reply.more
+    }
 }

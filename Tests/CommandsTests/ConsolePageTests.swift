@@ -140,7 +140,7 @@ struct ConsolePageTests {
     }
 
     @Test func stepsLieOnOneClock() {
-        let view = Viewpoint(places: Places(folder: "f"), token: "", here: "")
+        let view = Viewpoint(places: Places(folder: "f"), token: "", role: .act, here: "")
         let markup = RunbookBars(execution: Samples.execution(), view: view).html.markup
         let bars = markup.matches(of: /<rect class="(\w+)"[^>]*x="([\d.]+)%" width="([\d.]+)%"/).map {
             "\($0.1) \($0.2) \($0.3)"

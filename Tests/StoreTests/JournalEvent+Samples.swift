@@ -240,6 +240,18 @@ extension JournalEvent {
         ),
         .followUp(.done(action: "A-1", by: "ann", reason: "test")),
         .followUp(.reviewed(application: "shop", version: 1, by: "ann", reason: "test")),
+        .access(
+            .tokenAdded(
+                name: "ci",
+                digest: "00",
+                may: .look,
+                until: Timestamp(milliseconds: 1),
+                by: "ann",
+                reason: "test"
+            )
+        ),
+        .access(.tokenRemoved(name: "ci", by: "ann", reason: "test")),
+        .access(.orderTaken(key: OrderKey(by: "token/ci", text: "k", order: "1"), answer: "{}")),
         .followUp(.reminded(.review("shop"))),
         .followUp(.equipped(application: "shop", with: ["database main in east"])),
         .dns(.adopted(application: "shop", group: "public", override: nil, by: "ann", reason: "test")),

@@ -23,7 +23,8 @@ STANDARDS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 
 
 class Browser:
-    def __init__(self, world: Any, has_scripts: bool = True) -> None:
+    def __init__(self, world: Any, has_scripts: bool = True, has_own_share: bool = False) -> None:
+        """With `has_own_share` it is a session, which Linux gives as much of the processors as all other programs together."""
         options = webdriver.ChromeOptions()
         options.binary_location = "/usr/bin/chromium"
         profile = world.directory / f"browser-{os.urandom(2).hex()}"
@@ -36,7 +37,8 @@ class Browser:
         if not has_scripts:
             options.add_experimental_option("prefs", {"profile.managed_default_content_settings.javascript": 2})
         self.world = world
-        self.driver = webdriver.Chrome(options, webdriver.ChromeService("/usr/bin/chromedriver"))
+        service = webdriver.ChromeService("/usr/bin/chromedriver", popen_kw={"start_new_session": has_own_share})
+        self.driver = webdriver.Chrome(options, service)
         self.show(DESK)
 
     def show(self, size: tuple[int, int], theme: str = "light") -> None:

@@ -84,3 +84,18 @@ def with_times(text, every, timeout, report, silence, confirm, recover, ttl, fen
                    "  lease: {ttl: 6s, fence_timeout: 1s, handover: 1m}\n",
                    f"  report_every: {report}\n  silence_after: {silence}\n  confirm: {confirm}\n  recover: {recover}\n"
                    f"  lease: {{ttl: {ttl}, fence_timeout: {fence}}}\n")
+
+
+GREETING = """  greeting:
+    runbook:
+      - {id: hello, uses: notify, with: {channel: log, text: hello}}
+
+drills:
+  weekly-greeting: {scenario: greeting, every: 7d, blocked: [2026-01-01..2026-01-05]}
+
+communications:"""
+
+
+def with_drill(text):
+    """Of a scenario that only writes a line."""
+    return changed(text, "\ncommunications:", GREETING)

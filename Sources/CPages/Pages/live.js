@@ -2,6 +2,7 @@
 // and what differs is changed in place, so that focus, selection and typed text stay.
 
 const period = 1000
+const slowPeriod = 2500
 const staleAfter = 6000
 // A button that has only just appeared was not the one that the finger aimed at.
 const armedAfter = 700
@@ -79,7 +80,7 @@ async function follow() {
   setInterval(showAge, period / 4)
   document.addEventListener('visibilitychange', showAge)
   for (;;) {
-    await new Promise(done => setTimeout(done, period))
+    await new Promise(done => setTimeout(done, document.querySelector('main[data-slow]') ? slowPeriod : period))
     // The age of the page tells of a failure.
     await refresh().catch(() => {})
     showAge()

@@ -132,14 +132,10 @@ enum FollowUpText {
     private static func table(_ reviews: [FollowUpsView.Review], _ times: TimeText) -> Table {
         var table = Table("PLAN", "VERSION", "LAST REVIEW", "NEXT", "CHANGED SINCE")
         for review in reviews {
-            let last = review.reviewedAt.map { time in
-                let version = review.reviewedVersion.map { "version \($0)" } ?? ""
-                return "\(version)\(review.reviewedBy.byline), \(times.relative(time))"
-            }
             table.add(
                 StyledText(review.application.rawValue),
                 StyledText("\(review.version)"),
-                StyledText(last ?? "never"),
+                StyledText(lastReview(review, times)),
                 review.due.map { due($0, times) } ?? StyledText("–", .faint),
                 StyledText((review.changes ?? []).joined(separator: "; "))
             )
@@ -147,7 +143,13 @@ enum FollowUpText {
         return table
     }
 
-    private static func due(_ time: Timestamp, _ times: TimeText) -> StyledText {
+    static func lastReview(_ review: FollowUpsView.Review, _ times: TimeText) -> String {
+        guard let time = review.reviewedAt else { return "never" }
+        let version = review.reviewedVersion.map { "version \($0)" } ?? ""
+        return "\(version)\(review.reviewedBy.byline), \(times.relative(time))"
+    }
+
+    static func due(_ time: Timestamp, _ times: TimeText) -> StyledText {
         StyledText(times.relative(time), time <= times.now ? .warning : .plain)
     }
 }

@@ -10,7 +10,9 @@ struct AgentsCommand: ParsableCommand {
         discussion: """
             Without a subcommand it lists the agents.
             """,
-        subcommands: [AgentsListCommand.self, AgentsDrainCommand.self, AgentsUndrainCommand.self],
+        subcommands: [
+            AgentsListCommand.self, AgentsCensusCommand.self, AgentsDrainCommand.self, AgentsUndrainCommand.self,
+        ],
         defaultSubcommand: AgentsListCommand.self
     )
 }
@@ -26,11 +28,15 @@ private struct AgentsListCommand: RunnableCommand {
             """
     )
 
+    @Option(help: "Only those of this region.") var region: RegionID?
+    @Option(help: "Only those in this state.") var state: AgentFilter.State?
+    @Option(help: "A part of their names, or APPLICATION/CHECK of a check that they see down.") var find: String?
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let (views, failure) = try await connection.cluster(in: environment).answerAndFailure(to: .agents)
+        let filter = AgentFilter(region: region, state: state, find: find)
+        let (views, failure) = try await connection.cluster(in: environment).answerAndFailure(to: .agents(filter))
         // A controller that waits for its store tells who has reached it. Programs would take that for the whole list.
         if var failure, output.output == .json {
             failure.isShown = false
@@ -38,8 +44,42 @@ private struct AgentsListCommand: RunnableCommand {
         }
         // A program that reads it wants each agent in one line.
         let width = environment.terminal.isInteractive ? environment.terminal.size.columns : nil
-        try output.show(views, in: environment, as: AgentText.lines(views, within: width))
+        let none = StyledText(filter == AgentFilter() ? "no agent has connected yet" : "no agent fits", .faint)
+        try output.show(views, in: environment, as: views.isEmpty ? [none] : AgentText.lines(views, within: width))
         if let failure { throw failure }
+    }
+}
+
+/// `holdfast agents census`.
+private struct AgentsCensusCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "census",
+        abstract: "Counts the agents of each region by their state, and the checks that are down.",
+        discussion: """
+            Use it where there are too many to list. Then: holdfast agents list --state not-well
+            """
+    )
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let census = try await connection.cluster(in: environment).ask(.census)
+        var table = Table("REGION", "WELL", "TROUBLED", "SILENT", "DRAINED")
+        for one in census.regions {
+            let counts = [one.well, one.troubled, one.silent, one.drained].map { [StyledText("\($0)")] }
+            table.add(lines: [[StyledText(one.region.rawValue, .strong)]] + counts)
+        }
+        let checks = census.checks.map { StyledText("\($0.name) ") + StyledText($0.words) }
+        try output.show(census, in: environment, as: table.lines() + checks)
+    }
+}
+
+extension CensusView.Check {
+    var name: String { "\(application)/\(check)" }
+
+    var words: String {
+        "of \(subject) is down at \(down) of \(reported)\(badFor.map { ", for \(TimeText.short($0))" } ?? ""): \(summary)"
     }
 }
 
@@ -90,10 +130,9 @@ private struct AgentsUndrainCommand: OrderCommand {
 }
 
 /// Agents as lines.
-private enum AgentText {
+enum AgentText {
     /// The list, for a terminal of that width.
     static func lines(_ agents: [AgentStateView], within columns: Int?) -> [StyledText] {
-        guard !agents.isEmpty else { return [StyledText("no agent has connected yet", .faint)] }
         var table = Table("AGENT", "REGION", "STATE", "HEARD", "CHECKS", "LEASES", "VERSION", "HOOKS")
         for agent in agents {
             table.add(lines: [
@@ -106,7 +145,7 @@ private enum AgentText {
         return table.lines(within: columns) + agents.flatMap(notes)
     }
 
-    private static func state(of agent: AgentStateView) -> StyledText {
+    static func state(of agent: AgentStateView) -> StyledText {
         let connection = agent.isConnected ? StyledText("connected", .good) : StyledText("away", .bad)
         return agent.isDrained ? connection + StyledText(", drained", .warning) : connection
     }
@@ -137,7 +176,7 @@ private enum AgentText {
     }
 
     /// What an operator has to know about the agent: fences that cannot keep their bound, checks that are down, warn or cannot be run.
-    private static func notes(of agent: AgentStateView) -> [StyledText] {
+    static func notes(of agent: AgentStateView) -> [StyledText] {
         let defects = agent.fences.compactMap { fence in
             fence.defect.map {
                 StyledText("\(agent.agent): ") + StyledText("no lease for \(fence.application): ", .bad)

@@ -60,7 +60,7 @@ private struct DrillDueCommand: RunnableCommand {
 }
 
 /// `holdfast drill run`.
-private struct DrillRunCommand: RunnableCommand {
+private struct DrillRunCommand: OrderCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",
@@ -85,9 +85,11 @@ private struct DrillRunCommand: RunnableCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
+    var order: OperatorCommand { .drill(drill, application: application, reason: reason) }
+
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
-        let answer = try await cluster.send(.drill(drill, application: application, reason: reason))
+        let answer = try await cluster.send(order)
         if case .move(let move) = answer.body {
             guard follow else { return try output.confirm(answer, in: environment) }
             try await output.follow(move, orderedAs: .switchover, answer, from: cluster, in: environment)
@@ -101,7 +103,7 @@ private struct DrillRunCommand: RunnableCommand {
 }
 
 /// Drills as lines.
-private enum DrillText {
+enum DrillText {
     static func lines(_ drills: [DrillView], _ times: TimeText) -> [StyledText] {
         guard !drills.isEmpty else { return [StyledText("no plan has drills", .faint)] }
         let changes = drills.flatMap { drill in
@@ -131,13 +133,13 @@ private enum DrillText {
         return table
     }
 
-    private static func result(of drill: DrillView) -> StyledText {
+    static func result(of drill: DrillView) -> StyledText {
         guard let last = drill.last else { return StyledText("–") }
         return (last.outcome?.text ?? StyledText("running", .accent)) + StyledText(" (\(last.execution))", .faint)
     }
 
     /// When the next one is due, or what keeps a due one from starting.
-    private static func next(_ drill: DrillView, _ times: TimeText) -> StyledText {
+    static func next(_ drill: DrillView, _ times: TimeText) -> StyledText {
         if let region = drill.away { return StyledText("in \(region), moves back", .accent) }
         let overdue = drill.isOverdue ? StyledText("overdue; ", .bad) : StyledText()
         guard drill.dueAt <= times.now else { return overdue + StyledText(times.relative(drill.dueAt)) }

@@ -29,15 +29,13 @@ struct ObjectivesCommand: RunnableCommand {
             let view = try await cluster.ask(.objectivesHistory(application))
             return try output.show(view, in: environment, as: ObjectivesHistoryText.lines(view, environment.times))
         }
-        let all = try await cluster.ask(.objectives)
-        let views = all.filter { application == nil || $0.application == application }
-        if let application, views.isEmpty { throw .unknown(application, among: all.map(\.application)) }
+        let views = try await cluster.ask(.objectives).only(application)
         try output.show(views, in: environment, as: ObjectivesText.lines(views))
     }
 }
 
 /// What a loss would cost beside what is allowed, as lines.
-private enum ObjectivesText {
+enum ObjectivesText {
     static func lines(_ views: [ObjectivesView]) -> [StyledText] {
         guard !views.isEmpty else { return [StyledText("no plan is applied", .faint)] }
         var table = Table("APPLICATION", "ACTIVE", "OBJECTIVE", "ALLOWED", "NOW")
@@ -69,7 +67,7 @@ private enum ObjectivesText {
         ink == .bad ? StyledText(" – more than allowed", .bad) : StyledText()
     }
 
-    private static func loss(in target: ObjectivesView.Target, _ view: ObjectivesView) -> StyledText {
+    static func loss(in target: ObjectivesView.Target, _ view: ObjectivesView) -> StyledText {
         let place = StyledText("to \(target.region): ")
         guard let loss = target.loss else {
             return place + (view.isLossMeasured ? StyledText("unknown", .bad) : StyledText("not measured", .faint))
@@ -80,7 +78,7 @@ private enum ObjectivesText {
 
     // MARK: Recovery
 
-    private static func recovery(_ view: RecoveryView?, within limit: Duration?) -> StyledText {
+    static func recovery(_ view: RecoveryView?, within limit: Duration?) -> StyledText {
         guard let view else { return StyledText("no upper bound", .warning) }
         let most = StyledText("at most \(view.longest.text)", view.ink(within: limit))
         let people = StyledText(view.waitsForPeople ? ", plus the time that people take" : "")
@@ -185,7 +183,7 @@ private enum ObjectivesHistoryText {
 }
 
 extension ObjectivesHistoryView.Recovery {
-    fileprivate var place: String { source == target ? "in \(source)" : "\(source) → \(target)" }
+    var place: String { source == target ? "in \(source)" : "\(source) → \(target)" }
 }
 
 extension ExposureDay.Hour {

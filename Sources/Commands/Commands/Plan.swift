@@ -16,7 +16,7 @@ struct PlanCommand: ParsableCommand {
         subcommands: [
             PlanKindsCommand.self, PlanLintCommand.self, PlanCheckCommand.self, PlanApplyCommand.self,
             PlanDiffCommand.self,
-            PlanShowCommand.self,
+            PlanShowCommand.self, PlanHistoryCommand.self,
             PlanRenderCommand.self, PlanReviewCommand.self, PlanIAMCommand.self,
         ]
     )
@@ -266,9 +266,48 @@ private struct PlanShowCommand: RunnableCommand {
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let view = try await connection.cluster(in: environment).ask(.plan(of: application, version: version))
-        let text = normalised ? PlanText.text(of: view.plan) : view.source
-        let lines = text.split(separator: "\n", omittingEmptySubsequences: false).dropLast(text.hasSuffix("\n") ? 1 : 0)
-        try output.show(view, in: environment, as: lines.map { StyledText($0) })
+        try output.show(view, in: environment, as: lines(of: normalised ? PlanText.text(of: view.plan) : view.source))
+    }
+}
+
+private func lines(of file: String) -> [StyledText] {
+    file.split(separator: "\n", omittingEmptySubsequences: false).dropLast(file.hasSuffix("\n") ? 1 : 0).map {
+        StyledText($0)
+    }
+}
+
+/// `holdfast plan history`.
+private struct PlanHistoryCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "history",
+        abstract: "Lists the versions of a plan with who applied them and why, or prints one.",
+        discussion: """
+            To go back to an earlier version, print it into a file and apply that.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Argument(help: "Print this version as it was written.") var version: PlanVersion?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        if let version {
+            let view = try await cluster.ask(.pastPlan(of: application, version: version))
+            return try output.show(view, in: environment, as: lines(of: view.source))
+        }
+        let revisions = try await cluster.ask(.planHistory(application))
+        var table = Table("VERSION", "APPLIED", "BY", "REASON")
+        for one in revisions {
+            table.add(
+                StyledText("\(one.version)", .strong),
+                StyledText(environment.times.both(one.at)),
+                StyledText(one.by.rawValue),
+                StyledText(one.reason)
+            )
+        }
+        try output.show(revisions, in: environment, as: table.lines())
     }
 }
 
@@ -409,18 +448,9 @@ private struct PlanRenderCommand: RunnableCommand {
         let source = file.split(separator: "/").last.map(String.init) ?? file
         var record: PlanDocument.Record?
         if live {
-            let (cluster, name) = (try connection.cluster(in: environment), plan.application)
-            let applied = try await cluster.ask(.plan(of: name))
-            let reviews = try await cluster.ask(.followUps(includeDone: false)).reviews
-            let drills = try await cluster.ask(.drills).filter { $0.application == name }
-            record = PlanDocument.Record(
-                applied: applied,
-                review: reviews.first { $0.application == name },
-                drills: drills
-            )
+            record = try await PlanDocument.Record(of: plan.application, from: try connection.cluster(in: environment))
         }
-        let risks =
-            findings.warnings + Lint.findings(in: plan).filter { $0.severity == .note && $0.code == .primaryInRegion }
+        let risks = findings.warnings + PlanDocument.notableRisks(among: Lint.findings(in: plan))
         let document = PlanDocument(
             plan: plan,
             source: source,

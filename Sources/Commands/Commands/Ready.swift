@@ -19,9 +19,7 @@ struct ReadyCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let all = try await connection.cluster(in: environment).ask(.ready)
-        let views = all.filter { application == nil || $0.application == application }
-        if let application, views.isEmpty { throw .unknown(application, among: all.map(\.application)) }
+        let views = try await connection.cluster(in: environment).ask(.ready).only(application)
         let lines = views.isEmpty ? [StyledText("no plan is applied", .faint)] : views.flatMap(Self.lines)
         try output.show(views, in: environment, as: lines)
         let unready = views.filter { !$0.isReady }

@@ -27,18 +27,8 @@ struct ReportCommand: RunnableCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
         let view = try await cluster.ask(.incident(incident))
-        if invitation {
-            var contacts: [Contact] = []
-            for application in view.applications {
-                contacts += try await cluster.ask(.plan(of: application)).plan.communications.contacts
-            }
-            return try write(
-                ReviewInvitation(incident: view, contacts: contacts, now: environment.now).text,
-                environment
-            )
-        }
-        let report = try await IncidentReport(of: view, from: cluster, at: environment.now)
-        try write(html ? report.document.html : report.document.markdown, environment)
+        let form: ReportForm = invitation ? .invitation : html ? .html : .markdown
+        try write(try await form.text(of: view, from: cluster, at: environment.now), environment)
     }
 
     private func write(_ text: String, _ environment: CommandEnvironment) throws(CommandFailure) {
@@ -46,6 +36,27 @@ struct ReportCommand: RunnableCommand {
         case .text: environment.terminal.write(text)
         case .json: environment.terminal.write(try JSONText.text(of: ["document": text]) + "\n")
         }
+    }
+}
+
+/// What can be written about an incident, by its media type.
+enum ReportForm: String, CaseIterable {
+    case markdown = "text/markdown"
+    case html = "text/html"
+    case invitation = "text/calendar"
+
+    func text(of incident: IncidentView, from cluster: Cluster, at now: Timestamp) async throws(CommandFailure)
+        -> String
+    {
+        guard self == .invitation else {
+            let document = try await IncidentReport(of: incident, from: cluster, at: now).document
+            return self == .html ? document.html : document.markdown
+        }
+        var contacts: [Contact] = []
+        for application in incident.applications {
+            contacts += try await cluster.ask(.plan(of: application)).plan.communications.contacts
+        }
+        return ReviewInvitation(incident: incident, contacts: contacts, now: now).text
     }
 }
 

@@ -35,11 +35,7 @@ struct StatusCommand: RunnableCommand {
         let cluster = try connection.cluster(in: environment)
         if watch { return try await StatusWatch(cluster, in: environment).run() }
         var (view, failure) = try await answer(of: cluster, in: environment)
-        if let application {
-            let known = view.applications.map(\.application)
-            view.applications.removeAll { $0.application != application }
-            guard !view.applications.isEmpty else { throw .unknown(application, among: known) }
-        }
+        view.applications = try view.applications.only(application)
         try output.show(view, in: environment, as: StatusText.lines(view))
         if let failure { throw failure }
     }

@@ -28,15 +28,41 @@ final class Cluster: Sendable {
     private let environment: CommandEnvironment
     private let reach: Reach
     /// The one that has answered last is asked first.
-    private let preferred = Mutex<(any OperatorLink)?>(nil)
+    private let preferred: Preference
+    /// What the operator's certificate allows. Only the controllers enforce it.
+    let role: OperatorRole
+    private let program: Program?
+
+    /// One that uses the API.
+    struct Program {
+        let token: String
+        /// With one, an order is repeated where it is not known what became of it.
+        let key: String?
+        /// From then on no order goes out: the program may have been answered.
+        let deadline: Instant
+    }
+
+    private final class Preference: Sendable {
+        let link = Mutex<(any OperatorLink)?>(nil)
+    }
 
     /// Makes the way to an address that a controller has told.
     typealias Reach = @Sendable (_ address: String) -> (any OperatorLink)?
 
-    init(_ links: [any OperatorLink], in environment: CommandEnvironment, reach: @escaping Reach) {
-        self.links = links
-        self.environment = environment
-        self.reach = reach
+    init(
+        _ links: [any OperatorLink],
+        may role: OperatorRole = .act,
+        in environment: CommandEnvironment,
+        reach: @escaping Reach
+    ) {
+        (self.links, self.role, self.environment, self.reach) = (links, role, environment, reach)
+        (preferred, program) = (Preference(), nil)
+    }
+
+    /// The same controllers, asked in the name of a program.
+    init(_ other: Cluster, for program: Program) {
+        (links, role, environment, reach) = (other.links, other.role, other.environment, other.reach)
+        (preferred, self.program) = (other.preferred, program)
     }
 
     /// Where it looks for controllers.
@@ -66,9 +92,7 @@ final class Cluster: Sendable {
     /// Sends a command, and throws unless it succeeded.
     func send(_ command: OperatorCommand) async throws(CommandFailure) -> OperatorAnswer {
         let answer = try await answer(to: command)
-        guard answer.outcome == .done else {
-            throw CommandFailure(answer.outcome, answer.unknownName ?? answer.message, view: answer.body)
-        }
+        guard answer.outcome == .done else { throw CommandFailure(answer) }
         return answer
     }
 
@@ -83,7 +107,7 @@ final class Cluster: Sendable {
         to question: OperatorQuestion<Answer>
     ) async throws(CommandFailure) -> (view: Answer, failure: CommandFailure?) {
         let answer = try await answer(to: question.command)
-        var failure = answer.outcome == .done ? nil : CommandFailure(answer.outcome, answer.message)
+        var failure = answer.outcome == .done ? nil : CommandFailure(answer)
         if let failure, answer.body == nil { throw failure }
         guard let view = question.view(in: answer) else { throw .otherVersion }
         failure?.isShown = true
@@ -97,10 +121,10 @@ final class Cluster: Sendable {
         }
         do throws(PortError) {
             let answer = try read(
-                try await link.ask(try Self.body(of: .status), patience: Self.longPatience),
+                try await link.ask(try body(of: .status), patience: Self.longPatience),
                 from: link
             )
-            if answer.outcome == .done { preferred.withLock { $0 = link } }
+            if answer.outcome == .done { preferred.link.withLock { $0 = link } }
             guard case .status(let view) = answer.body else {
                 return .failure(CommandFailure(answer.outcome, answer.message))
             }
@@ -111,14 +135,18 @@ final class Cluster: Sendable {
     }
 
     private func tryInTurn(_ command: OperatorCommand) async -> Result<OperatorAnswer, CommandFailure> {
-        var route = OperatorRoute(links, first: preferred.withLock { $0 })
+        var route = OperatorRoute(links, first: preferred.link.withLock { $0 })
         var reasons: [String] = []
         var withoutLeader: [OperatorAnswer] = []
+        var isInDoubt = false
         while let link = route.next() {
             // A lost name server holds up a look-up for seconds. Others can be asked meanwhile.
             if await !link.isFound(within: Self.patience), route.postpone(link) { continue }
             do throws(PortError) {
-                let body = try Self.body(of: command)
+                if let program, !command.isQuestion, environment.time.now.instant >= program.deadline {
+                    throw PortError(.unavailable, "there was no time left to ask \(link.address)")
+                }
+                let body = try body(of: command)
                 let answer = try read(try await link.ask(body, patience: patience(for: command, route)), from: link)
                 if answer.outcome == .noQuorumOrLeader {
                     withoutLeader.append(answer)
@@ -126,15 +154,18 @@ final class Cluster: Sendable {
                     if command.isQuestion { route.add(answer.otherAddresses, reach) }
                     continue
                 }
-                preferred.withLock { $0 = link }
+                preferred.link.withLock { $0 = link }
                 return .success(answer)
             } catch {
-                // A question changes nothing, so another controller may always be asked.
-                guard error.code == .unavailable || command.isQuestion && error.code == .outcomeUnknown else {
+                guard error.code == .unavailable || isRepeatable(command) && error.code == .outcomeUnknown else {
                     return .failure(CommandFailure(error))
                 }
+                isInDoubt = isInDoubt || error.code == .outcomeUnknown && !command.isQuestion
                 reasons.append(error.message)
             }
+        }
+        guard !isInDoubt else {
+            return .failure(CommandFailure(PortError(.outcomeUnknown, reasons.joined(separator: "; "))))
         }
         guard var answer = withoutLeader.first(where: { $0.body != nil }) ?? withoutLeader.last else {
             let advice = "check that a controller runs there and that --controller names it"
@@ -144,9 +175,12 @@ final class Cluster: Sendable {
         return .success(answer)
     }
 
-    /// A question goes on to the next controller soon if one hangs. Orders wait: they are not repeated elsewhere.
+    private func isRepeatable(_ command: OperatorCommand) -> Bool { command.isQuestion || program?.key != nil }
+
+    /// A question goes on to the next controller soon if one hangs. Orders without a key wait: they are not repeated elsewhere.
+    /// A program's request begins again after the last controller, and others wait for its turn meanwhile.
     private func patience(for command: OperatorCommand, _ route: OperatorRoute) -> Duration {
-        command.isQuestion && !route.isOver ? Self.shortPatience : Self.longPatience
+        isRepeatable(command) && (!route.isOver || program != nil) ? Self.shortPatience : Self.longPatience
     }
 
     private func showThatItWaits() async {
@@ -167,9 +201,9 @@ final class Cluster: Sendable {
         }
     }
 
-    private static func body(of command: OperatorCommand) throws(PortError) -> [UInt8] {
+    private func body(of command: OperatorCommand) throws(PortError) -> [UInt8] {
         do {
-            return try OperatorJSON.body(of: command)
+            return try OperatorJSON.body(of: OperatorCall(command, token: program?.token, key: program?.key))
         } catch {
             throw PortError(.rejected, "the request cannot be written as JSON: \(error)")
         }

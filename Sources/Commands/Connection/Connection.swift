@@ -33,7 +33,7 @@ struct ConnectionOptions: ParsableArguments {
     func cluster(in environment: CommandEnvironment) throws(CommandFailure) -> Cluster {
         let settings = try ConnectionSettings(self, in: environment)
         do throws(PortError) {
-            return Cluster(try environment.connect(settings), in: environment) { address in
+            return Cluster(try environment.connect(settings), may: settings.role, in: environment) { address in
                 try? environment.connect(settings.to(address)).first
             }
         } catch {
@@ -64,6 +64,8 @@ package struct ConnectionSettings: Hashable, Sendable {
     package var certificateFile: String
     package var keyFile: String
     package var trustFile: String
+    /// What the certificate allows.
+    var role = OperatorRole.act
 
     package init(
         cluster: String,
@@ -94,7 +96,7 @@ package struct ConnectionSettings: Hashable, Sendable {
         guard let certificate = options.cert ?? file.certificate else { throw Self.missing("--cert", "certificate") }
         guard let key = options.key ?? file.key else { throw Self.missing("--key", "key") }
         guard let trust = options.ca ?? file.trust else { throw Self.missing("--ca", "trust") }
-        let cluster = try Self.cluster(ofOperatorIn: certificate, at: environment)
+        let (cluster, role) = try Self.holder(of: certificate, at: environment)
         guard file.cluster == nil || options.cert != nil || file.cluster == cluster else {
             let text =
                 "\(certificate) belongs to the cluster \(cluster), but the configuration file to \(file.cluster ?? "")"
@@ -107,6 +109,7 @@ package struct ConnectionSettings: Hashable, Sendable {
             keyFile: key,
             trustFile: trust
         )
+        self.role = role
     }
 
     private static func file(
@@ -127,10 +130,10 @@ package struct ConnectionSettings: Hashable, Sendable {
     }
 
     /// The certificate names the cluster, so there is no option for it.
-    private static func cluster(
-        ofOperatorIn path: String,
+    private static func holder(
+        of path: String,
         at environment: CommandEnvironment
-    ) throws(CommandFailure) -> String {
+    ) throws(CommandFailure) -> (cluster: String, role: OperatorRole) {
         let certificate: Certificate
         do throws(CryptographyError) {
             certificate = try Certificate(pem: try TextFile.readPEM(path))
@@ -143,7 +146,7 @@ package struct ConnectionSettings: Hashable, Sendable {
             throw CommandFailure(.usage, "\(path) is not the certificate of an operator; \(advice)")
         }
         try checkTime(certificate, path, at: environment)
-        return String(parts[1])
+        return (String(parts[1]), parts.dropFirst(4).first.flatMap { OperatorRole(rawValue: String($0)) } ?? .act)
     }
 
     private static func checkTime(

@@ -21,22 +21,28 @@ struct ConsoleCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let console = Console(try connection.cluster(in: environment), in: environment)
+        let cluster = try connection.cluster(in: environment)
+        let (console, api) = (Console(cluster, in: environment), API(cluster, in: environment))
         let listening: Int
         do throws(PortError) {
-            listening = try await environment.desktop.serve(Int(port ?? 0)) { await console.answer($0) }
+            listening = try await environment.desktop.serve(Listener(port: Int(port ?? 0))) {
+                await API.isAsked(by: $0) ? api.answer($0) : console.answer($0)
+            }
         } catch {
             throw CommandFailure(.failed, error.message)
         }
         let address = await console.entrance.invite(at: listening)
         try output.show(["address": address], in: environment, as: Self.lines(address, listening, environment))
+        await console.lookout.keepUp(isExpected: true)
         if open { environment.desktop.open(address) }
         var entered = 0
         while (try? await environment.wait(.milliseconds(200))) != nil {
             let count = await console.entrance.entered
             if count > entered, output.output == .text { environment.print(StyledText("a browser has signed in")) }
             entered = count
-            guard case .complete = environment.terminal.typedLine() else { continue }
+            let isInviting = if case .complete = environment.terminal.typedLine() { true } else { false }
+            await console.lookout.keepUp(isExpected: isInviting)
+            guard isInviting else { continue }
             let next = await console.entrance.invite(at: listening)
             try output.show(["address": next], in: environment, as: [StyledText(next, .accent)])
         }

@@ -1,11 +1,11 @@
 import Cryptography
 import Ports
 
-/// The operator's own machine, as far as the console needs it.
+/// The operator's own machine, as far as the console and the API need it.
 package struct Desktop: Sendable {
     package typealias Answer = @Sendable (PageRequest) async -> PageReply
-    /// Serves HTTP on that port of 127.0.0.1, or on any free one for 0, until the program ends. Returns the port.
-    package typealias Serve = @Sendable (_ port: Int, _ answer: @escaping Answer) async throws(PortError) -> Int
+    /// Serves HTTP until the program ends. Returns the port.
+    package typealias Serve = @Sendable (_ place: Listener, _ answer: @escaping Answer) async throws(PortError) -> Int
 
     let serve: Serve
     /// Shows an address in a browser, if there is one.
@@ -17,37 +17,57 @@ package struct Desktop: Sendable {
     }
 }
 
-/// What a browser asks for.
+/// Where HTTP is served.
+package struct Listener: Sendable {
+    package var host = "127.0.0.1"
+    /// 0 for any free one.
+    package var port: Int
+    /// PEM files; `nil` for plain HTTP.
+    package var tls: (certificate: String, key: String)?
+}
+
+/// What a browser or a program asks for.
 package struct PageRequest: Sendable {
     let method: String
     /// Its parts, decoded.
     let path: [String]
+    let query: [(name: String, value: String)]
     /// By their names in small letters.
     let headers: [String: String]
-    /// Those of the form for a POST, and those of the query otherwise.
-    let fields: [String: String]
+    let body: [UInt8]
+    /// The IP address that it has come from.
+    let peer: String
 
-    package init(method: String, target: String, headers: [String: String], body: [UInt8]) {
+    package init(method: String, target: String, headers: [String: String], body: [UInt8], peer: String = "") {
         let parts = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
-        let form = method == "POST" ? String(decoding: body, as: UTF8.self) : String(parts.dropFirst().first ?? "")
-        let pairs = form.split(separator: "&").compactMap { pair -> (String, String)? in
-            let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-                .compactMap { PercentEncoding.decode($0.replacing("+", with: " ")) }
-            return sides.count == 2 ? (sides[0], sides[1]) : nil
-        }
-        self.method = method
         path = (parts.first ?? "").split(separator: "/").map { PercentEncoding.decode($0) ?? String($0) }
-        self.headers = headers
-        fields = Dictionary(pairs) { first, _ in first }
+        query = Self.pairs(in: parts.dropFirst().first ?? "")
+        (self.method, self.headers, self.body, self.peer) = (method, headers, body, peer)
+    }
+
+    /// Those of the form for a POST, and those of the query otherwise.
+    var fields: [String: String] {
+        let pairs = method == "POST" ? Self.pairs(in: String(decoding: body, as: UTF8.self)[...]) : query
+        return Dictionary(pairs.map { ($0.name, $0.value) }) { first, _ in first }
+    }
+
+    private static func pairs(in form: Substring) -> [(name: String, value: String)] {
+        form.split(separator: "&").map { pair in
+            let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+                .map { PercentEncoding.decode($0.replacing("+", with: " ")) ?? String($0) }
+            return (sides[0], sides.dropFirst().first ?? "")
+        }
     }
 }
 
-/// What a browser gets.
+/// What it gets.
 package struct PageReply: Sendable {
     package var status: Int
     package var type = "text/html; charset=utf-8"
     package var headers: [String: String] = [:]
     package var body = ""
+    /// The pieces with which the body goes on, until this gives `nil`.
+    package var more: (@Sendable () async -> String?)?
 
     static func seeOther(_ place: String) -> PageReply { PageReply(status: 303, headers: ["location": place]) }
 

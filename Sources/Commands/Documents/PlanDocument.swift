@@ -12,8 +12,8 @@ struct PlanDocument {
     }
 
     let plan: Plan
-    /// The file that the plan was read from.
-    let source: String
+    /// The file that the plan was read from; `nil` for one from the controllers.
+    let source: String?
     /// What the plan's author accepts.
     let risks: [Finding]
     let date: Timestamp
@@ -35,6 +35,7 @@ struct PlanDocument {
         let remedy = ": to change it, change that file and make it again with "
         let facts: [Document.Prose] =
             [[.text("Date: \(date.day)")], [.text("Owner: \(plan.owner ?? "none is named")")]] + standing
+        guard let source else { return [.list(facts)] }
         return [
             .paragraph([.text(words), .code(source), .text(remedy), .code("holdfast plan render"), "."]), .list(facts),
         ]
@@ -213,7 +214,7 @@ extension CheckDefinition {
 
 extension Timestamp {
     /// In UTC, such as 2026-12-26.
-    fileprivate var day: String { String(description.prefix(10)) }
+    var day: String { String(description.prefix(10)) }
 }
 
 extension Parameter {
@@ -224,5 +225,20 @@ extension Parameter {
         case .table(let table): table.sorted { $0.key < $1.key }.map { "\($0)=\($1.shown)" }.joined(separator: " ")
         case .text, .number, .flag, .nothing: scalarText ?? ""
         }
+    }
+}
+
+extension PlanDocument {
+    /// The notes of lint that stand beside its warnings.
+    static func notableRisks(among findings: [Finding]) -> [Finding] {
+        findings.filter { $0.severity == .note && $0.code == .primaryInRegion }
+    }
+}
+
+extension PlanDocument.Record {
+    init(of application: ApplicationID, from cluster: Cluster) async throws(CommandFailure) {
+        applied = try await cluster.ask(.plan(of: application))
+        review = try await cluster.ask(.followUps(includeDone: false)).reviews.first { $0.application == application }
+        drills = try await cluster.ask(.drills).filter { $0.application == application }
     }
 }

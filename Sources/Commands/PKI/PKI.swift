@@ -206,7 +206,7 @@ private enum CertificateText {
             let entry = certificate.entry
             let region = entry.region.map { "\($0)/" } ?? ""
             table.add(
-                StyledText("\(entry.kind.rawValue) \(region)\(entry.name)"),
+                StyledText("\(entry.kind.rawValue) \(region)\(entry.name)\(entry.roleWords)"),
                 state(of: certificate, times),
                 StyledText(times.both(entry.expiresAt)),
                 StyledText(entry.serial, .faint)

@@ -37,7 +37,8 @@ extension PKIDirectory {
                 name: holder.name,
                 file: file,
                 issuedAt: now,
-                expiresAt: issued.certificate.notAfter
+                expiresAt: issued.certificate.notAfter,
+                may: holder.narrowRole
             )
             index.certificates.append(entry)
             try write(index)
@@ -47,6 +48,11 @@ extension PKIDirectory {
             }
             return entry
         }
+    }
+
+    /// That of the operator's last certificate: a renewal must not widen it.
+    func role(of name: OperatorName) throws(CommandFailure) -> OperatorRole {
+        try index().certificates.last { $0.kind == .operator && $0.name == name.rawValue }?.may ?? .act
     }
 
     /// The names and addresses of a certificate that was issued here, as its file has them.
@@ -161,9 +167,12 @@ struct CertificateHolder: Hashable, Sendable {
         switch identity {
         case .agent(_, let id): id.rawValue
         case .controller(let id): id.rawValue
-        case .operator(let name): name.rawValue
+        case .operator(let name, _): name.rawValue
         }
     }
+
+    /// `nil` unless it is an operator who may not do everything.
+    var narrowRole: OperatorRole? { if case .operator(_, let role) = identity, role < .act { role } else { nil } }
 
     /// What people read, and the name of its files: `agent-us-east-1-a1`, `controller-a`, `operator-ann`.
     var title: String { ([kind.rawValue] + (region.map { [$0.rawValue] } ?? []) + [name]).joined(separator: "-") }

@@ -173,6 +173,10 @@ struct PKIIndex: Hashable, Codable {
         var issuedAt: Timestamp
         var expiresAt: Timestamp
         var revokedAt: Timestamp?
+        /// `nil` unless it is of an operator who may not do everything.
+        var may: OperatorRole?
+
+        var roleWords: String { may.map { " (may \($0.rawValue))" } ?? "" }
     }
 
     /// Of this file's form.

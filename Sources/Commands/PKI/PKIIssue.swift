@@ -80,12 +80,17 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
         commandName: "operator",
         abstract: "Issues a certificate for an operator.",
         discussion: """
-            Give each operator a certificate of their own: the journal has the name in it. It allows every command \
-            of holdfast.
+            Give each operator a certificate of their own: the journal has the name in it. Its role says what it allows: \
+            look only asks and makes dry runs; answer also answers questions and keeps incidents, actions and reviews; act \
+            allows every command.
             """
     )
 
     @Argument(help: "The operator's name, as it will be in the journal.") var name: OperatorName
+    @Option(
+        help: ArgumentHelp("The role; by default that of the operator's last certificate, or act.", valueName: "role")
+    )
+    var may: OperatorRole?
     @OptionGroup var options: IssueOptions
 
     var output: OutputOptions { options.output }
@@ -95,7 +100,8 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        try options.issue(.operator(name), in: environment)
+        let role = if let may { may } else { try options.pki.directory.role(of: name) }
+        try options.issue(.operator(name, may: role), in: environment)
     }
 }
 
@@ -129,7 +135,7 @@ private struct IssueOptions: ParsableArguments {
         let hosts = (report.dnsNames + report.addresses).joined(separator: ", ")
         let end = "valid until \(environment.times.both(entry.expiresAt)), serial \(entry.serial)"
         let lines = [
-            StyledText("issued \(holder.title)\(hosts.isEmpty ? "" : " for \(hosts)"), \(end)"),
+            StyledText("issued \(holder.title)\(entry.roleWords)\(hosts.isEmpty ? "" : " for \(hosts)"), \(end)"),
             StyledText("copy to \(holder.place), as \(holder.usualFile).crt: \(report.certificate)"),
             StyledText("copy there, readable by its user only, as \(holder.usualFile).key: \(report.key)"),
             StyledText(

@@ -4,6 +4,9 @@ import OperatorAPI
 
 // The nouns as arguments.
 extension PlanOverride: ExpressibleByArgument {}
+extension OperatorRole: ExpressibleByArgument {}
+extension AgentFilter.State: ExpressibleByArgument {}
+extension TokenName: ExpressibleByArgument {}
 extension RegionID: ExpressibleByArgument {}
 extension ApplicationID: ExpressibleByArgument {}
 extension AgentID: ExpressibleByArgument {}
@@ -25,9 +28,12 @@ struct DurationArgument: ExpressibleByArgument {
     let duration: Duration
 
     init?(argument: String) {
-        guard let duration = Duration(text: argument), duration > .zero else { return nil }
+        guard let duration = Duration(text: argument), duration > .zero, duration <= Self.longest else { return nil }
         self.duration = duration
     }
+
+    /// A century: it is added to the time of day.
+    private static let longest = Duration.seconds(36_525 * 86_400)
 }
 
 /// Names of gates as one argument, with commas between them.

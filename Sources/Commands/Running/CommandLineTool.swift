@@ -145,6 +145,7 @@ struct HoldfastCommand: ParsableCommand {
                     BreakGlassCommand.self,
                 ]
             ),
+            CommandGroup(name: "Connect programs", subcommands: [APICommand.self, TokenCommand.self]),
         ]
     )
 }
@@ -178,11 +179,27 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
     package var view: OperatorView?
     /// Whether the output is complete already, so that programs get no second JSON object.
     var isShown = false
+    /// What an exit code does not tell apart, and the API does.
+    var detail: Detail?
+
+    enum Detail: Hashable, Sendable {
+        case unknownName
+        case call(CallRefusal)
+        /// An order may have been carried out.
+        case inDoubt
+        /// It would cost more than the caller has seen.
+        case changed
+    }
 
     package init(_ outcome: OperatorAnswer.Outcome, _ message: String, view: OperatorView? = nil) {
         self.outcome = outcome
         self.message = message
         self.view = view
+    }
+
+    init(_ answer: OperatorAnswer) {
+        self.init(answer.outcome, answer.unknownName ?? answer.message, view: answer.body)
+        detail = answer.refusal.map(Detail.call) ?? answer.unknownName.map { _ in .unknownName }
     }
 
     /// A failure of the world outside.
@@ -194,6 +211,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
             case .outcomeUnknown, .rejected, .damaged: .failed
             }
         self.init(outcome, error.message)
+        if error.code == .outcomeUnknown { detail = .inDoubt }
     }
 
     package var description: String { message }

@@ -55,3 +55,8 @@ extension [ApplicationID] {
     /// A line about these applications.
     func headline(_ what: String) -> String { "\(names): \(what)" }
 }
+
+extension ApplicationState {
+    /// What follows "the move begins"; nothing where the plan has no fences.
+    var fenceWords: String { plan.fencing == .none ? "" : ", and \(assignment.region) is fenced" }
+}

@@ -19,6 +19,7 @@ extension ClusterState {
         case .dns(let event): apply(event)
         case .exposure(let event): apply(event)
         case .followUp(let event): apply(event, at: time)
+        case .access(let event): access.apply(event, at: time)
         }
         noteInTimeline(event, at: time)
     }
@@ -107,13 +108,15 @@ extension ClusterState {
 
     private mutating func apply(_ event: PlanEvent, at time: Timestamp) {
         switch event {
-        case .applied(let version, let plan, let source, let author, _):
+        case .applied(let version, let plan, let source, let author, let reason):
             plansPosition = position
             // What failed may have been corrected.
             failedDeliveries = [:]
             let drills = plan.drillHistories(after: applications[plan.application], from: time)
             adopt(plan, version, source, by: author)
             applications[plan.application]?.drills = drills
+            let revision = PlanRevision(version: version, position: position, at: time, by: author, reason: reason)
+            applications[plan.application]?.revisions.append(revision)
             compareInfrastructure(of: plan.application, at: time)
             applications[plan.application]?.endTripAtNewHome(at: time)
         }
@@ -314,7 +317,8 @@ extension ClusterState {
         switch event {
         case .execution(let event): applyToCluster(event, at: time)
         case .question(let event): applyToCluster(event, at: time)
-        case .controllers, .agent, .plan, .freeze, .failover, .incident, .notification, .dns, .exposure, .followUp:
+        case .controllers, .agent, .plan, .freeze, .failover, .incident, .notification, .dns, .exposure, .followUp,
+            .access:
             break
         }
         noteInTimeline(event, at: time)
@@ -368,9 +372,9 @@ extension ClusterState {
         switch event {
         case .opened(let id, let subject, let title):
             incidents[id] = Incident(id: id, subject: subject, title: title, openedAt: time, timeline: [])
-            unresolved.insert(id)
-            if let application = subject.application { join(application, id) }
-        case .joined(let id, let application): join(application, id)
+            unresolved[subject, default: []].insert(id)
+            if let application = subject.application { join(application, id, at: time) }
+        case .joined(let id, let application): join(application, id, at: time)
         case .left(let id, let application, _):
             incidents[id]?.members.removeAll { $0 == application }
             forgetTrouble(of: application)
@@ -392,16 +396,20 @@ extension ClusterState {
         }
     }
 
-    private mutating func join(_ application: ApplicationID, _ id: IncidentID) {
+    private mutating func join(_ application: ApplicationID, _ id: IncidentID, at time: Timestamp) {
         guard var incident = incidents[id], !incident.members.contains(application) else { return }
         incident.members.append(application)
         if !incident.applications.contains(application) { incident.applications.append(application) }
+        incident.joinedAt[application] = incident.joinedAt[application] ?? time
         incidents[id] = incident
     }
 
     private mutating func resolve(_ id: IncidentID, at time: Timestamp) {
         incidents[id]?.resolvedAt = time
-        unresolved.remove(id)
+        if let subject = incidents[id]?.subject {
+            unresolved[subject]?.remove(id)
+            if unresolved[subject]?.isEmpty == true { unresolved[subject] = nil }
+        }
         if let incident = incidents[id], incident.subject.isLossOfService {
             for application in incident.applications { applications[application]?.review?.outageEndedAt = time }
         }
@@ -426,8 +434,9 @@ extension ClusterState {
     /// Adds the events of an application to the timelines of its open incidents.
     private mutating func noteInTimeline(_ event: JournalEvent, at time: Timestamp) {
         let entry = IncidentView.Entry(at: time, by: event.author, text: event.summary)
-        for id in incidents.keys.sorted() {
-            guard let incident = incidents[id], isPart(event, of: incident) else { continue }
+        // Without a copy of the incident, which would make one of its timeline too.
+        for id in event.incident.map({ [$0] }) ?? Array(unresolved.values.joined())
+        where incidents[id].map({ isPart(event, of: $0) }) == true {
             incidents[id]?.timeline.append(entry)
         }
     }

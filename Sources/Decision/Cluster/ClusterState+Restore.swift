@@ -9,6 +9,7 @@ extension ClusterState {
         // An answer must not reach a new question that has the ID of an old one.
         questions = [:]
         questionCount = Int(restoration.floor)
+        access.removeAllTokens()
         for id in applications.keys { applications[id]?.hold(by: restoration, at: time) }
     }
 

@@ -8,8 +8,8 @@ package struct ClusterState: Sendable {
     package internal(set) var agents: [AgentID: EnrolledAgent] = [:]
     package internal(set) var applications: SortedDictionary<ApplicationID, ApplicationState> = [:]
     package internal(set) var incidents: [IncidentID: Incident] = [:]
-    /// Those that are open, so that a search need not cover all there ever were.
-    var unresolved: Set<IncidentID> = []
+    /// Those that are open, by what they are about: on a bad night hundreds of applications each ask among hundreds of them.
+    var unresolved: [IncidentSubject: Set<IncidentID>] = [:]
     package internal(set) var executions: [ExecutionID: Execution] = [:]
     /// Those that have not ended, so that a search need not cover all there ever were.
     var unended: [ApplicationID: Set<ExecutionID>] = [:]
@@ -21,6 +21,7 @@ package struct ClusterState: Sendable {
     /// The channels that have taken nothing since a delivery failed, and why it did.
     var failedDeliveries: [ChannelID: String] = [:]
     package internal(set) var actions: [ActionID: ActionState] = [:]
+    package internal(set) var access = Access()
     /// How many questions there have been.
     var questionCount = 0
     /// When the present leader, or the last one, was elected.
@@ -50,20 +51,28 @@ package struct ClusterState: Sendable {
     private static let positionBits: UInt64 = 24
 
     package func openIncident(about subject: IncidentSubject) -> Incident? {
-        let open = openIncidents
-        if let own = open.first(where: { $0.subject == subject }) { return own }
+        if let own = unresolved[subject]?.min() { return incidents[own] }
         guard case .region(let region, let application) = subject else { return nil }
-        return open.first { $0.concerns(region, application) }
+        let ofRegion = Verdict.allCases.flatMap { unresolved[.verdict(region, $0), default: []] }
+        return ofRegion.sorted().lazy.compactMap { incidents[$0] }.first { $0.members.contains(application) }
     }
 
     /// The name of an incident that is opened now.
     var nextIncident: IncidentID { IncidentID("INC-\(incidents.count + 1)") }
 
-    var openIncidents: [Incident] { unresolved.sorted().compactMap { incidents[$0] } }
+    var openIncidents: [Incident] { unresolved.values.joined().sorted().compactMap { incidents[$0] } }
+
+    /// With those that concern all applications.
+    func openIncidents(concerning application: ApplicationID) -> [Incident] {
+        let possible = unresolved.filter { $0.key.application.map { $0 == application } ?? true }.values.joined()
+        return possible.sorted().compactMap { incidents[$0] }.filter {
+            $0.applications.isEmpty || $0.members.contains(application)
+        }
+    }
 
     /// Whether some open incident has this deduplication key.
     func isOpen(_ key: String) -> Bool {
-        unresolved.contains { incidents[$0]?.subject.deduplicationKey == key }
+        unresolved.keys.contains { $0.deduplicationKey == key }
     }
 
     /// Incidents that are resolved, but whose page is still open on some channel.
@@ -155,6 +164,8 @@ package struct ApplicationState: Hashable, Sendable {
     package var source: String
     /// Who has applied the plan.
     package var author: OperatorName
+    /// All versions, the oldest first.
+    package var revisions: [PlanRevision] = []
     package var assignment: Assignment
     /// The epoch under which nothing may be done since a restore, until a person has declared where the application is
     /// active. 0 if there was no restore.
@@ -235,16 +246,12 @@ package struct Incident: Hashable, Sendable {
     package var members: [ApplicationID] = []
     /// All that it concerns or has concerned.
     package var applications: [ApplicationID] = []
+    /// When each of them first did.
+    var joinedAt: [ApplicationID: Timestamp] = [:]
     /// The channels on which people were paged about it.
     package var told: Set<ChannelID> = []
 
     fileprivate func says(_ words: String) -> Bool { timeline.contains { $0.text.contains(words) } }
-
-    /// Whether it is about a region that is lost, for this application among others.
-    fileprivate func concerns(_ region: RegionID, _ application: ApplicationID) -> Bool {
-        guard case .verdict(region, _) = subject else { return false }
-        return members.contains(application)
-    }
 
     /// The title with what it concerns; a title about one application names it already.
     package var headline: String {

@@ -19,9 +19,9 @@ extension ControllerMachine {
         case agentConnected(AgentID, RegionID)
         case agentDisconnected(AgentID)
         case agentSaid(AgentID, RegionID, AgentMessage)
-        case asked(RequestNumber, by: OperatorName, OperatorCommand)
+        case asked(RequestNumber, by: OperatorName, OperatorCommand, key: OrderKey? = nil)
         /// An operator's plan, as it was read.
-        case planOffered(RequestNumber, by: OperatorName, PlanOffer)
+        case planOffered(RequestNumber, by: OperatorName, PlanOffer, key: OrderKey? = nil)
         case leaseStoreAnswered(ApplicationID, LeaseKeeper.Event)
         case stepEnded(HookKey, Execution.TryResult)
         case stepInspected(HookKey, Execution.Inspection)

@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 import Runbook
 
 /// Everything one controller decides: it watches, grants and votes; as leader it also proposes, commits and recovers.
@@ -33,6 +34,7 @@ package struct ControllerMachine: Sendable {
         rooms.member.beginEvent(at: now)
         if !event.isRoutine { idle = nil }
         route(event)
+        rooms.recordKeys()
         let outcome = rooms.member.outcome
         if let due = rooms.member.looksAgainAt, let until = idle?.until { idle?.until = min(until, due) }
         if !outcome.records.isEmpty || idle.map({ $0.until <= now.instant }) == true { idle = nil }
@@ -88,8 +90,10 @@ package struct ControllerMachine: Sendable {
         case .dnsAdopted(let request, let name, let adoption, let failure):
             recovery(.dnsAdopted(request, by: name, adoption, failure: failure))
 
-        case .asked(let request, let name, let command): rooms.handle(.asked(request, by: name, command))
-        case .planOffered(let request, let name, let offer): rooms.handle(.planOffered(request, by: name, offer))
+        case .asked(let request, let name, let command, let key):
+            rooms.handle(.asked(request, by: name, command, key: key))
+        case .planOffered(let request, let name, let offer, let key):
+            rooms.handle(.planOffered(request, by: name, offer, key: key))
         }
     }
 
@@ -152,6 +156,15 @@ extension ControllerMachine {
     package static var measuresBeforeStart: Metrics { Metrics(isConfirmed: false, isLeader: false) }
     package var leadsForCertain: Bool { rooms.isLeader && rooms.isConfirmed }
 
+    package func admission(
+        of command: OperatorCommand,
+        by name: OperatorName,
+        may role: OperatorRole,
+        showing digest: String?,
+        at now: Moment
+    ) -> Access.Admission {
+        rooms.admission(of: command, by: name, may: role, showing: digest, at: now)
+    }
     package func missingToBeReady(at now: Moment) -> [String] { rooms.watch.missingToBeReady(at: now) }
     package func lintFacts(for application: ApplicationID?) -> LintFacts { rooms.watch.lintFacts(for: application) }
     package func briefed(_ pending: PendingNotification) -> Notification { rooms.briefed(pending) }

@@ -78,16 +78,20 @@ struct Member: Sendable {
 
     // MARK: The other members
 
-    /// A member that could not read the newest kinds of records when it was last heard, and so could not lead after one.
-    var olderMember: ControllerID? {
-        board.controllerSet.everyone.sorted().first { member in
-            member != settings.id && journalKinds[member, default: JournalKinds.newest] < JournalKinds.newest
+    /// A member that could not read the records about people when it was last heard, and so could not lead after one.
+    var olderMember: ControllerID? { member(before: JournalKinds.people) }
+
+    /// Why an order is refused that would write such a record; `nil` if all members can read it, as far as is known.
+    var refusalOfNewRecords: String? { refusal(ofKinds: JournalKinds.people) }
+
+    func refusal(ofKinds kinds: Int) -> String? {
+        member(before: kinds).map {
+            "controller \($0) is of an older version, and could not lead after this: upgrade it first"
         }
     }
 
-    /// Why an order is refused that would write such a record; `nil` if all members can read it, as far as is known.
-    var refusalOfNewRecords: String? {
-        olderMember.map { "controller \($0) is of an older version, and could not lead after this: upgrade it first" }
+    private func member(before kinds: Int) -> ControllerID? {
+        board.controllerSet.everyone.sorted().first { $0 != settings.id && journalKinds[$0, default: kinds] < kinds }
     }
 
     /// The version of the newest set in the journal, its end that is still being written included.

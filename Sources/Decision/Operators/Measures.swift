@@ -28,7 +28,7 @@ extension Operators {
     var isConfirmed: Bool { watch.knownLeader(at: now) != nil }
 
     private func measureAgents(in metrics: inout Metrics) {
-        let silence = watch.silences.min() ?? .zero
+        let silence = watch.shortestSilence
         for (region, agents) in Dictionary(grouping: watch.agents.values, by: \.region).sorted(by: { $0.key < $1.key })
         {
             let expected = agents.filter { $0.isExpected(at: now.instant) }

@@ -3,14 +3,16 @@ import OperatorAPI
 
 /// What is asked: the questions and orders of operators. All that changes something is written into the journal with who and why.
 ///
-/// It has no state of its own. An order about an incident or a recovery goes to the room that has that.
+/// An order about an incident or a recovery goes to the room that has that.
 struct Operators: Room {
     enum Event {
-        case asked(RequestNumber, by: OperatorName, OperatorCommand)
-        case planOffered(RequestNumber, by: OperatorName, PlanOffer)
+        case asked(RequestNumber, by: OperatorName, OperatorCommand, key: OrderKey?)
+        case planOffered(RequestNumber, by: OperatorName, PlanOffer, key: OrderKey?)
     }
 
     private(set) var recovery: Recovery
+    /// Of the orders that have no answer yet.
+    var keysUnderWay: [RequestNumber: OrderKey] = [:]
 
     var people: People { _read { yield recovery.people } }
     var watch: Watch { _read { yield recovery.watch } }
@@ -28,8 +30,10 @@ struct Operators: Room {
 
     mutating func handle(_ event: Event) {
         switch event {
-        case .asked(let request, let name, let command): carryOut(command, for: request, by: name)
-        case .planOffered(let request, let name, let offer): consider(offer, for: request, by: name)
+        case .asked(let request, let name, let command, let key):
+            if isNew(key, for: request) { carryOut(command, for: request, by: name) }
+        case .planOffered(let request, let name, let offer, let key):
+            if isNew(key, for: request) { consider(offer, for: request, by: name) }
         }
     }
 
@@ -38,7 +42,8 @@ struct Operators: Room {
         guard isLeader else { return pointToLeader(request) }
         switch command {
         case .status, .explain, .agents, .ready, .objectives, .objectivesHistory, .showPlan, .incidents, .incident,
-            .executions, .execution, .drills, .testChannel, .journal, .controllers, .backup, .followUps:
+            .executions, .execution, .drills, .testChannel, .journal, .controllers, .backup, .followUps, .someAgents,
+            .census, .planHistory, .pastPlan, .tokens:
             answer(request, .usage, "not found; run the command without a name to list what exists")
         case .applyPlan: answer(request, .failed, "the plan was not read")
         case .promise(let text, let owner, let due, let incident, let application):
@@ -74,20 +79,24 @@ struct Operators: Room {
             recovery.declare(application, activeIn: region, reason: reason, for: request, by: name)
         case .adoptDNS(let application, let group, let override, let reason):
             recovery.adoptDNS(application, group, override: override, reason: reason, for: request, by: name)
+        case .addToken(let token, let digest, let role, let lasts, let reason):
+            addToken(token, digest: digest, may: role, lasts: lasts, reason: reason, for: request, by: name)
+        case .removeToken(let token, let reason): removeToken(token, reason: reason, for: request, by: name)
         case .changeControllers(let order, let reason): change(order, reason: reason, for: request, by: name)
         }
     }
 
     /// Only the leader accepts changes; the answer of another controller names it.
-    mutating func pointToLeader(_ request: RequestNumber) {
+    mutating func pointToLeader(_ request: RequestNumber) { emit(.answer(request, pointerToLeader(at: now))) }
+
+    func pointerToLeader(at now: Moment) -> OperatorAnswer {
         let leader = watch.knownLeader(at: now)
         let advice = leader.map { "ask \($0), which leads" } ?? watch.adviceWithoutLeader(at: now)
-        let answer = OperatorAnswer(
+        return OperatorAnswer(
             .noQuorumOrLeader,
             "\(settings.id) does not lead; \(advice)",
             leader: leader.flatMap { board.places[$0]?.address }
         )
-        emit(.answer(request, answer))
     }
 
     private mutating func show(_ view: OperatorView, for request: RequestNumber) {
@@ -103,7 +112,7 @@ struct Operators: Room {
         case .controllers(let view): view.leader == nil
         case .explanation, .agents, .plan, .planChange, .incidents, .incident, .executions, .execution, .move, .run,
             .journal,
-            .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps:
+            .objectives, .objectivesHistory, .drills, .readiness, .backup, .followUps, .census, .planHistory, .tokens:
             false
         }
     }

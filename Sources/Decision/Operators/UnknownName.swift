@@ -6,7 +6,7 @@ import OperatorAPI
 extension ClusterState {
     /// Adds to a refusal which of its command's names is wrong: the first that nothing has. The rest of the answer stays as it is.
     package func pointOutUnknownName(among names: [CommandName], in answer: inout OperatorAnswer) {
-        guard answer.outcome == .usage || answer.outcome == .refused else { return }
+        guard answer.refusal == nil, answer.outcome == .usage || answer.outcome == .refused else { return }
         for name in names {
             guard name.text.utf8.count <= Self.longestName else { return }
             let known = alternatives(to: name)
@@ -35,6 +35,7 @@ extension ClusterState {
             // The plan's name of a step stands for all of its parts, such as `restart.east-1`.
             (executions[execution]?.state.steps ?? []).map(\.step.id.rawValue)
                 .flatMap { [String($0.prefix { $0 != "." }), $0] }.unique
+        case .token: access.allTokens.map(\.name.rawValue)
         case .question: questions.keys.sorted().map(\.rawValue)
         case .drill(_, let application): applications[application]?.plan.drills.map(\.id.rawValue) ?? []
         case .scenario(_, let application): applications[application]?.plan.scenarios.map(\.id.rawValue) ?? []

@@ -9,7 +9,11 @@ extension Operators {
         switch command {
         case .status: .status(status(at: now))
         case .explain(let region): explanation(of: region, at: now).map { .explanation($0) }
-        case .agents: .agents(watch.agents.values.map { agentView($0, at: now) })
+        case .agents: .agents(views(of: watch.agents.values, at: now))
+        case .someAgents(let filter): .agents(views(of: watch.agents(chosenBy: filter), at: now))
+        case .census: .census(watch.census)
+        case .tokens: .tokens(cluster.access.allTokens)
+        case .planHistory(let application): cluster.applications[application].map { .planHistory($0.revisions) }
         case .showPlan(let application, let version):
             cluster.applications[application].flatMap { state in
                 guard version == nil || version == state.planVersion else { return nil }
@@ -26,7 +30,7 @@ extension Operators {
         case .applyPlan, .acknowledge, .note, .resolve, .handOver, .promise, .finishAction, .reviewPlan, .abort, .retry,
             .skip, .drill, .run, .answer, .move, .freeze, .unfreeze, .drain, .undrain, .adoptDNS, .declare,
             .testChannel,
-            .journal, .backup, .changeControllers:
+            .journal, .backup, .pastPlan, .changeControllers, .addToken, .removeToken:
             nil
         case .controllers: .controllers(controllersView(at: now))
         case .drills: .drills(recovery.drillViews(at: now))
@@ -260,6 +264,15 @@ extension Operators {
     private func held(_ state: ApplicationState, in region: RegionID) -> [String] {
         guard state.assignment.region == region else { return [] }
         return recovery.moves.denials(of: state).map { "failover held: \($0)" }
+    }
+
+    private func views(of agents: [AgentView], at now: Moment) -> [AgentStateView] {
+        let silence = watch.shortestSilence
+        return agents.map { agent in
+            var view = agentView(agent, at: now)
+            view.state = watch.state(of: agent, silence)
+            return view
+        }
     }
 
     private func agentView(_ agent: AgentView, at now: Moment) -> AgentStateView {

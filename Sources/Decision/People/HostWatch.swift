@@ -160,7 +160,9 @@ extension People {
         }
     }
 
-    fileprivate var shortages: [HostTrouble] { shortages(of: watch.agents.all { $0.hello?.shortages.isEmpty == false }) }
+    fileprivate var shortages: [HostTrouble] {
+        shortages(of: watch.agents.all { $0.hello?.shortages.isEmpty == false })
+    }
 
     private func shortages(of agents: [AgentView]) -> [HostTrouble] {
         agents.filter { !$0.isDrained }.flatMap { agent in
@@ -215,7 +217,7 @@ extension PeerIdentity {
         switch self {
         case .agent(_, let id): "agent \(id)"
         case .controller(let id): "controller \(id)"
-        case .operator(let name): "operator \(name)"
+        case .operator(let name, _): "operator \(name)"
         }
     }
 

@@ -293,6 +293,7 @@ extension Recovery {
                 )
                 let changes = state.plan.changes(of: planned.drill).map(\.text)
                 view.changes = changes.isEmpty ? nil : changes
+                view.blocked = planned.drill.blocked
                 return view
             }
         }

@@ -38,7 +38,7 @@ extension Recovery {
                 "\(finishing); or go back: holdfast switchover \(header.application) --to \(header.source) --reason …"
         }
         if case .retry = command, header.preparing != nil {
-            return "; when all its steps have succeeded, the move begins, and \(header.source) is fenced"
+            return "; when all its steps have succeeded, the move begins\(state.fenceWords)"
         }
         switch command {
         case .retry, .skip: return "; watch it: holdfast executions follow \(header.id)"

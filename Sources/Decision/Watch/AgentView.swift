@@ -174,6 +174,10 @@ package struct AgentView: Hashable, Sendable {
         isTroubled = !(notRunSince.isEmpty && warnedSince.isEmpty && downSince.isEmpty && stoppedSince.isEmpty)
     }
 
+    func hasRunChecks(of application: ApplicationID) -> Bool {
+        told.planAssignments[application] != nil || report?.checks.contains { $0.application == application } == true
+    }
+
     /// With another plan, what was seen before proves nothing, and neither does what an agent reports that does not have the
     /// plan's checks yet: they are in this assignment and in all later ones.
     package mutating func forgetChecks(of application: ApplicationID, before assignment: UInt64) {

@@ -8,6 +8,7 @@ struct KnownAgents: Sendable {
     private var places: [RegionID: [Int]] = [:]
     private var observers = Observers()
     private var owners = HookOwners()
+    private var withGaps: Set<AgentID> = []
 
     /// In the order of their names.
     var values: [AgentView] { views.values }
@@ -29,6 +30,9 @@ struct KnownAgents: Sendable {
         let all = values
         return places[region, default: []].filter { fits(all[$0]) }.map { all[$0] }
     }
+
+    /// Those that have said that clients can get around one of their fences, in any region.
+    var allWithGaps: [AgentView] { withGaps.sorted().compactMap { views[$0] } }
 
     /// The first by name outside of those regions that fits.
     func first(outside regions: [RegionID], where fits: (AgentPulse) -> Bool) -> AgentView? {
@@ -76,9 +80,12 @@ struct KnownAgents: Sendable {
         } + [observers.dueAt]
     }
 
-    /// Results under plans before this one prove nothing.
-    mutating func forgetChecks(of application: ApplicationID, before assignment: UInt64) {
-        views.changeAll { _, view in view.forgetChecks(of: application, before: assignment) }
+    /// Results under plans before this one prove nothing. Agents of other regions have none, unless an earlier plan had their region.
+    mutating func forgetChecks(of plan: Plan, before assignment: UInt64) {
+        views.changeAll { _, view in
+            guard plan.region(view.region) != nil || view.hasRunChecks(of: plan.application) else { return }
+            view.forgetChecks(of: plan.application, before: assignment)
+        }
     }
 
     mutating func chooseObservers(silentFor patience: Duration, at now: Instant) {
@@ -102,7 +109,13 @@ struct KnownAgents: Sendable {
     fileprivate mutating func changeConnection(_ agent: AgentID, _ change: (inout AgentView) -> Void) {
         if let view = views[agent] { owners.remove(view) }
         views.change(agent, change)
-        if let view = views[agent] { owners.add(view) }
+        guard let view = views[agent] else { return }
+        owners.add(view)
+        if view.hello?.fences.contains(where: { $0.gap != nil }) == true {
+            withGaps.insert(agent)
+        } else {
+            withGaps.remove(agent)
+        }
     }
 }
 
@@ -237,8 +250,10 @@ extension Watch {
         view.returnsBy = member.startedAt + AgentHello.longestReturn
         view.isEnrolled = cluster.agents[agent]?.region == region
         view.isDrained = view.isEnrolled && cluster.agents[agent]?.isDrained == true
-        for (application, state) in cluster.applications {
-            view.forgetChecks(of: application, before: cluster.assignmentVersion(at: state.planPosition))
+        // Thousands may come at once: the states are not copied.
+        let (names, states) = (cluster.applications.keys, cluster.applications.values)
+        for index in states.indices where states[index].plan.regions.contains(where: { $0.id == region }) {
+            view.forgetChecks(of: names[index], before: cluster.assignmentVersion(at: states[index].planPosition))
         }
         return view
     }
@@ -255,7 +270,9 @@ extension AgentReport {
 extension Watch {
     /// What the agents in a plan's regions have for its runbooks.
     func equipment(for plan: Plan) -> LintFacts {
-        LintFacts(agents: facts(of: agents(of: plan), for: plan.application))
+        let own = facts(of: agents(of: plan), for: plan.application)
+        // That they have nothing is known as soon as any agent is.
+        return LintFacts(agents: own ?? (agents.values.contains { $0.hello != nil && !$0.isDrained } ? [] : nil))
     }
 
     private func facts(of agents: [AgentView], for application: ApplicationID?) -> [LintFacts.Agent]? {

@@ -59,7 +59,7 @@ extension Watch {
         refreshHold(of: plan.application)
         guard let position = cluster.applications[plan.application]?.planPosition else { return }
         let assignment = cluster.assignmentVersion(at: position)
-        agents.forgetChecks(of: plan.application, before: assignment)
+        agents.forgetChecks(of: plan, before: assignment)
         verdicts.loseSight(of: plan.application, at: now.instant)
     }
 

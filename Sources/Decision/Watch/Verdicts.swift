@@ -48,7 +48,7 @@ struct TakenVerdict {
 // Judging every region of every plan, and publishing that.
 extension Watch {
     mutating func judge(publishing acknowledgements: [LinkAcknowledgement]) {
-        verdicts.shortestSilence = silences.min() ?? .zero
+        verdicts.shortestSilence = shortestSilence
         excuseSilence()
         self.agents.chooseObservers(silentFor: observerPatience, at: now.instant)
         verdicts.noteNothingNew(at: now.instant)
@@ -80,7 +80,9 @@ extension Watch {
 
     /// Of all agents in other regions it only counts that one is heard: then reports cross a border.
     private func agents(_ witnesses: Witnesses) -> [AgentView] {
-        let outsider = agents.first(outside: witnesses.regions) { $0.isHeard(within: witnesses.silence, at: now.instant) }
+        let outsider = agents.first(outside: witnesses.regions) {
+            $0.isHeard(within: witnesses.silence, at: now.instant)
+        }
         let own = agents.all(in: witnesses.regions)
         return outsider.map { own + [$0] } ?? own
     }
@@ -209,6 +211,8 @@ extension Watch {
         return Set(detections.flatMap { [$0.silenceAfter, $0.toleratedGuardianSilence] } + [Detection().silenceAfter])
     }
 
+    var shortestSilence: Duration { silences.min() ?? .zero }
+
     /// When time alone may make a verdict take effect, or the publication count as lost.
     var verdictDues: [Instant] {
         var dues =
@@ -237,7 +241,8 @@ extension Watch {
     func isBlind(at now: Instant) -> Bool {
         let states = cluster.applications.values
         let silence = states.indices.map { states[$0].plan.detection.silenceAfter }.min() ?? Detection().silenceAfter
-        return agents.first(outside: [settings.region]) { $0.hasReported && !$0.isUnheard(for: silence, at: now) } == nil
+        return agents.first(outside: [settings.region]) { $0.hasReported && !$0.isUnheard(for: silence, at: now) }
+            == nil
     }
 
     /// While it is blind, the silence of its agents is its own fault.

@@ -33,7 +33,7 @@ extension CoordinationState {
         case .plan(let event): try apply(event)
         case .freeze(let event): apply(event)
         case .failover(let event): try apply(event, at: time)
-        case .agent, .execution, .question, .incident, .notification, .dns, .exposure, .followUp: break
+        case .agent, .execution, .question, .incident, .notification, .dns, .exposure, .followUp, .access: break
         }
     }
 

@@ -49,7 +49,7 @@ extension CoordinationState {
         case .freeze(let event): apply(event)
         case .failover(let event): replay(event)
         case .controllers(.leaderElected), .agent, .execution, .question, .incident, .notification, .dns, .exposure,
-            .followUp:
+            .followUp, .access:
             break
         }
     }

@@ -1,6 +1,6 @@
 /// The header of an execution: all that is fixed from its start.
 package struct ExecutionHeader: Hashable, Codable, Sendable {
-    package enum Kind: String, Hashable, Codable, Sendable {
+    package enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
         case automatic
         case manual
         /// It tries the runbook, and gives way to everything that is wanted for real.

@@ -2,14 +2,16 @@
 package enum PeerIdentity: Hashable, Sendable {
     case agent(region: RegionID, id: AgentID)
     case controller(ControllerID)
-    case `operator`(OperatorName)
+    case `operator`(OperatorName, may: OperatorRole = .act)
 
     /// The identity in the form `spiffe://CLUSTER/agent/REGION/ID`.
     package func uri(cluster: String) -> String {
         switch self {
         case .agent(let region, let id): "spiffe://\(cluster)/agent/\(region)/\(id)"
         case .controller(let id): "spiffe://\(cluster)/controller/\(id)"
-        case .operator(let name): "spiffe://\(cluster)/operator/\(name)"
+        case .operator(let name, .act): "spiffe://\(cluster)/operator/\(name)"
+        // A controller that knows no roles refuses the longer form, and so grants no more than it says.
+        case .operator(let name, let role): "spiffe://\(cluster)/operator/\(name)/\(role.rawValue)"
         }
     }
 
@@ -21,6 +23,9 @@ package enum PeerIdentity: Hashable, Sendable {
         case ("agent", 6): self = .agent(region: RegionID(parts[4]), id: AgentID(parts[5]))
         case ("controller", 5): self = .controller(ControllerID(parts[4]))
         case ("operator", 5): self = .operator(OperatorName(parts[4]))
+        case ("operator", 6):
+            guard let role = OperatorRole(rawValue: String(parts[5])) else { return nil }
+            self = .operator(OperatorName(parts[4]), may: role)
         case (_, _): return nil
         }
         guard areNamesWellFormed else { return nil }
@@ -30,7 +35,7 @@ package enum PeerIdentity: Hashable, Sendable {
         switch self {
         case .agent(let region, let id): region.isWellFormed && id.isWellFormed
         case .controller(let id): id.isWellFormed
-        case .operator(let name): name.isWellFormed
+        case .operator(let name, _): name.isWellFormed
         }
     }
 }

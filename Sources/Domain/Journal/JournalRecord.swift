@@ -44,13 +44,14 @@ package enum JournalEvent: Hashable, Sendable {
     case dns(DNSEvent)
     case exposure(ExposureEvent)
     case followUp(FollowUpEvent)
+    case access(AccessEvent)
 
     /// The execution that it is about.
     package var execution: ExecutionID? {
         switch self {
         case .execution(let event): event.execution
         case .controllers, .agent, .plan, .freeze, .failover, .question, .incident, .notification, .dns, .exposure,
-            .followUp:
+            .followUp, .access:
             nil
         }
     }
@@ -65,7 +66,7 @@ package enum JournalEvent: Hashable, Sendable {
         case .question(let event): event.application
         case .dns(let event): event.application
         case .followUp(let event): event.application
-        case .controllers, .agent, .incident, .notification, .exposure: nil
+        case .controllers, .agent, .incident, .notification, .exposure, .access: nil
         }
     }
 
@@ -74,7 +75,9 @@ package enum JournalEvent: Hashable, Sendable {
         switch self {
         case .incident(let event): event.incident
         case .notification(let event): event.incident
-        case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .dns, .exposure, .followUp: nil
+        case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .dns, .exposure, .followUp,
+            .access:
+            nil
         }
     }
 
@@ -90,6 +93,7 @@ package enum JournalEvent: Hashable, Sendable {
         case .incident(let event): event.author
         case .dns(let event): event.author
         case .followUp(let event): event.author
+        case .access(let event): event.author
         case .failover, .notification, .exposure: nil
         }
     }
@@ -109,6 +113,7 @@ package enum JournalEvent: Hashable, Sendable {
         case .dns(let event): event.summary
         case .exposure(let event): event.summary
         case .followUp(let event): event.summary
+        case .access(let event): event.summary
         }
     }
 }
@@ -133,6 +138,7 @@ extension JournalEvent: Codable {
         case dns
         case exposure
         case followUp
+        case access
     }
 
     package init(from decoder: any Decoder) throws {
@@ -159,6 +165,7 @@ extension JournalEvent: Codable {
             case .dns: .dns(try event())
             case .exposure: .exposure(try event())
             case .followUp: .followUp(try event())
+            case .access: .access(try event())
             }
     }
 
@@ -177,6 +184,7 @@ extension JournalEvent: Codable {
         case .dns(let event): try fields.encode(event, forKey: .dns)
         case .exposure(let event): try fields.encode(event, forKey: .exposure)
         case .followUp(let event): try fields.encode(event, forKey: .followUp)
+        case .access(let event): try fields.encode(event, forKey: .access)
         }
     }
 }
@@ -185,7 +193,11 @@ extension JournalEvent: Codable {
 /// controller could never lead again.
 package enum JournalKinds {
     /// Raise it with every new kind of event or subject, and tell ``JournalEvent/readable(by:)`` what earlier readers get.
-    package static let newest = 3
+    package static let newest = 4
+    /// From these on a reader knows all pages, follow-ups and approvals.
+    package static let people = 3
+    /// From these on it knows tokens and keys.
+    package static let access = 4
 }
 
 extension JournalEvent {
@@ -196,10 +208,11 @@ extension JournalEvent {
         if case .incident(.opened(let id, let subject, let title)) = self, !subject.isReadable(by: kinds) {
             return .incident(.opened(id: id, subject: .quorum, title: title))
         }
-        guard kinds < 2 else { return self }
         let note = JournalEvent.incident(.noted(id: incident ?? "none", text: summary, by: author))
+        if case .access = self { return note }
+        guard kinds < 2 else { return self }
         switch self {
-        case .followUp, .incident(.handedOver), .incident(.escalated), .incident(.announced): return note
+        case .followUp, .access, .incident(.handedOver), .incident(.escalated), .incident(.announced): return note
         case .question(.asked(let question)):
             return switch question.subject {
             case .announcement, .drill: note

@@ -1,7 +1,7 @@
 /// The leader's written intent to move an epoch (safety contract, 3.1 rule 0).
 package struct Proposal: Hashable, Codable, Sendable {
     /// The condition under which controllers may vote.
-    package enum Proof: String, Hashable, Codable, Sendable {
+    package enum Proof: String, Hashable, Codable, Sendable, CaseIterable {
         /// By every guardian's confirmation or, failing that, by waiting until every lease has run out.
         case confirmationOrWait
         /// By confirmation only: the region's agents are heard, so one that does not confirm may still write.
@@ -179,7 +179,7 @@ package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
 /// The data loss if a standby took over now (safety contract, 3.2, data-loss gate).
 package struct LossEstimate: Hashable, Codable, Sendable {
     /// Where the standby's data come from.
-    package enum Origin: String, Hashable, Codable, Sendable {
+    package enum Origin: String, Hashable, Codable, Sendable, CaseIterable {
         /// Nothing follows the source: they have to be restored.
         case backup
     }

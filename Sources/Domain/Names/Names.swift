@@ -34,6 +34,15 @@ package struct OperatorName: Identifier {
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
+/// A token with which a program uses the API.
+package struct TokenName: Identifier {
+    package let rawValue: String
+    package init(rawValue: String) { self.rawValue = rawValue }
+
+    /// What the journal calls its holder. No certificate can have such a name.
+    package var holder: OperatorName { OperatorName("token/\(rawValue)") }
+}
+
 /// A check of a plan.
 package struct CheckID: Identifier {
     package let rawValue: String

@@ -1,6 +1,6 @@
 /// One result of one check: what an agent saw, once.
 package struct Observation: Hashable, Codable, Sendable {
-    package enum Outcome: String, Hashable, Codable, Sendable {
+    package enum Outcome: String, Hashable, Codable, Sendable, CaseIterable {
         case passed
         case failed
         /// The check itself could not be run; this proves nothing about its target.
@@ -44,7 +44,7 @@ extension Observation {
 }
 
 /// An agent's judgement of one check after several results in a row.
-package enum CheckStatus: String, Hashable, Codable, Sendable {
+package enum CheckStatus: String, Hashable, Codable, Sendable, CaseIterable {
     case up
     case down
     /// Not enough results yet, or the check could not be run.

@@ -63,7 +63,7 @@ package struct DayRange: Hashable, Sendable {
     /// The midnight after the last day.
     var end: Timestamp { last + WeeklyWindow.day }
 
-    func overlaps(_ span: ClosedRange<Timestamp>) -> Bool { span.lowerBound < end && first <= span.upperBound }
+    package func overlaps(_ span: ClosedRange<Timestamp>) -> Bool { span.lowerBound < end && first <= span.upperBound }
 }
 
 extension DayRange: LosslessStringConvertible {

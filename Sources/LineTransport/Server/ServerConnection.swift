@@ -22,7 +22,7 @@ final class ServerConnection: ChannelInboundHandler {
         /// → `ended`
         case agent(AgentPeer, ProcessNumber)
         /// → `ended`
-        case `operator`(OperatorName)
+        case `operator`(OperatorName, OperatorRole)
         case ended
     }
 
@@ -77,7 +77,7 @@ final class ServerConnection: ChannelInboundHandler {
             switch phase {
             case .agentWithoutHello(let peer): try receiveFirst(frame, from: peer)
             case .agent(let peer, let process): try receive(frame, from: peer, process)
-            case .operator(let name): try receive(frame, from: name)
+            case .operator(let name, let role): try receive(frame, from: name, role)
             case .unknown, .ended: return
             }
         } catch {
@@ -97,9 +97,9 @@ final class ServerConnection: ChannelInboundHandler {
         switch identity {
         case .agent(let region, let agent):
             phase = .agentWithoutHello(AgentPeer(agent: agent, region: region, connection: id, loop: loop))
-        case .operator(let name):
+        case .operator(let name, let role):
             try server.hub.enter(name, id, on: loop)
-            phase = .operator(name)
+            phase = .operator(name, role)
         case .controller(let controller):
             throw Refusal(
                 .wrongIdentity,
@@ -168,20 +168,21 @@ extension ServerConnection {
 
 /// Checks an operator's messages: requests in chunks. Answers are sent as fast as the operator reads them.
 extension ServerConnection {
-    private func receive(_ frame: ProtocolFrame, from name: OperatorName) throws(Refusal) {
+    private func receive(_ frame: ProtocolFrame, from name: OperatorName, _ role: OperatorRole) throws(Refusal) {
         switch frame {
-        case .chunk(let chunk): receive(chunk, from: name)
+        case .chunk(let chunk): receive(chunk, from: name, role)
         case .controller(.refusal(let refusal)): logPeersRefusal(refusal)
         case .agent, .controller: throw Refusal(.wrongIdentity, "an operator may send chunks only")
         }
     }
 
-    private func receive(_ chunk: Chunk, from name: OperatorName) {
+    private func receive(_ chunk: Chunk, from name: OperatorName, _ role: OperatorRole) {
         do throws(Refusal) {
             guard let body = try exchange.receive(chunk) else { return }
             let request = OperatorRequest(
                 id: OperatorRequest.ID(connection: id, number: chunk.request),
                 from: name,
+                may: role,
                 body: body,
                 at: server.clock.now.instant
             )
@@ -393,7 +394,7 @@ extension ServerConnection {
             return noteStranger(reason)
         case .agentWithoutHello: break
         case .agent(let peer, _): server.hub.leave(peer, reason: reason)
-        case .operator(let name): server.hub.leave(name, id, on: loop, reason: reason)
+        case .operator(let name, _): server.hub.leave(name, id, on: loop, reason: reason)
         case .ended: return
         }
         server.logger.info("a connection ended", metadata: metadata(["reason": "\(reason)"]))

@@ -101,7 +101,7 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
 
 /// The data loss that a failure of one application's active region would have caused on one day of UTC.
 package struct ExposureDay: Hashable, Codable, Sendable {
-    package enum Hour: String, Hashable, Codable, Sendable {
+    package enum Hour: String, Hashable, Codable, Sendable, CaseIterable {
         /// Within the objective whenever it was looked at.
         case kept
         /// More than the plan allows, for a while at least.

@@ -13,6 +13,20 @@ package struct PlanView: Hashable, Codable, Sendable {
     }
 }
 
+/// One version of a plan that was applied.
+package struct PlanRevision: Hashable, Codable, Sendable {
+    package var version: PlanVersion
+    /// Of the journal's record that has it.
+    package var position: JournalPosition
+    package var at: Timestamp
+    package var by: OperatorName
+    package var reason: String
+
+    package init(version: PlanVersion, position: JournalPosition, at: Timestamp, by: OperatorName, reason: String) {
+        (self.version, self.position, self.at, self.by, self.reason) = (version, position, at, by, reason)
+    }
+}
+
 /// The result of applying a plan, or of its dry run.
 package struct PlanChangeView: Hashable, Codable, Sendable {
     package var application: ApplicationID
@@ -74,6 +88,8 @@ package struct DrillView: Hashable, Codable, Sendable {
     package var obstacles: [String]
     /// Where it has moved the application to, which it moves back from there; `nil` for all others.
     package var away: RegionID?
+    /// The days on which it does not run; `nil` for none.
+    package var blocked: [DayRange]?
 
     package init(
         application: ApplicationID,

@@ -48,6 +48,8 @@ package struct AgentStateView: Hashable, Codable, Sendable {
     package var leases: [LeaseReport]
     package var hooks: [HookName]
     package var checks: [CheckReport]
+    /// As the census counts it; `nil` from controllers before this key, and before a controller has started.
+    package var state: AgentFilter.State?
 
     package init(
         agent: AgentID,
@@ -79,7 +81,7 @@ package struct AgentStateView: Hashable, Codable, Sendable {
 /// The controllers: the leader, the members, and the progress of a change.
 package struct ControllersView: Hashable, Codable, Sendable {
     /// The role of a controller in the set.
-    package enum Role: String, Hashable, Codable, Sendable {
+    package enum Role: String, Hashable, Codable, Sendable, CaseIterable {
         case member
         /// In the new set of a change only.
         case joining

@@ -90,7 +90,8 @@ package struct ExecutionState: Hashable, Sendable {
         case .execution(let event):
             if event.execution == header.id { apply(event, at: time) }
         case .question(let event): apply(event)
-        case .controllers, .agent, .plan, .freeze, .failover, .incident, .notification, .dns, .exposure, .followUp:
+        case .controllers, .agent, .plan, .freeze, .failover, .incident, .notification, .dns, .exposure, .followUp,
+            .access:
             break
         }
     }

@@ -237,7 +237,9 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
         let id = OperatorRequest.ID(connection: 0, number: lastRequest)
         guard let body = try? JSONEncoder().encode(command) else { return answered(nil) }
         waiting[id] = answered
-        input.yield([.requested(OperatorRequest(id: id, from: name, body: [UInt8](body), at: host.clock.now.instant))])
+        input.yield([
+            .requested(OperatorRequest(id: id, from: name, may: .act, body: [UInt8](body), at: host.clock.now.instant))
+        ])
     }
 
     func answer(_ request: OperatorRequest.ID, with body: [UInt8]) {

@@ -73,7 +73,7 @@ struct StoryTeller {
             return StoryLine(time: time, who: record.controller.rawValue, what: "leads, term \(record.term)")
         case .controllers, .plan, .freeze, .failover, .execution, .question, .dns: return line
         // Messages to people contain the same.
-        case .agent, .incident, .notification, .exposure, .followUp: return nil
+        case .agent, .incident, .notification, .exposure, .followUp, .access: return nil
         }
     }
 

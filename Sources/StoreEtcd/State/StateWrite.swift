@@ -217,7 +217,7 @@ extension JournalEvent {
         case .failover(.verdictTaken), .failover(.held): nil
         case .failover: application
         case .controllers, .agent, .plan, .freeze, .execution, .question, .incident, .notification, .dns, .exposure,
-            .followUp:
+            .followUp, .access:
             nil
         }
     }
@@ -226,7 +226,7 @@ extension JournalEvent {
         switch self {
         case .controllers(.setChanged): true
         case .controllers, .agent, .plan, .freeze, .failover, .execution, .question, .incident, .notification, .dns,
-            .exposure, .followUp:
+            .exposure, .followUp, .access:
             false
         }
     }

@@ -72,7 +72,7 @@ final class Bench: Sendable {
             openJournal: { _ in journal },
             backups: backups,
             onHost: hosts,
-            desktop: Desktop(serve: { port, _ in port }, open: { _ in })
+            desktop: Desktop(serve: { place, _ in place.port }, open: { _ in })
         )
     }
 

@@ -13,7 +13,7 @@ final class FakeController: OperatorLink {
     /// Whether its name is known at once.
     private let isFound: Bool
     private let reply: Reply
-    private let commands = Mutex<[OperatorCommand]>([])
+    private let received = Mutex<[OperatorCall]>([])
     private let patiences = Mutex<[Duration]>([])
 
     init(_ address: String = "a:7420", isFound: Bool = true, _ reply: @escaping Reply) {
@@ -22,7 +22,8 @@ final class FakeController: OperatorLink {
         self.reply = reply
     }
 
-    var asked: [OperatorCommand] { commands.withLock { $0 } }
+    var asked: [OperatorCommand] { calls.map(\.command) }
+    var calls: [OperatorCall] { received.withLock { $0 } }
 
     /// How long it was to be waited for, each time.
     var patience: [Duration] { patiences.withLock { $0 } }
@@ -32,9 +33,9 @@ final class FakeController: OperatorLink {
     func ask(_ body: [UInt8], patience: Duration) async throws(PortError) -> [UInt8] {
         patiences.withLock { $0.append(patience) }
         do {
-            let command = try JSONDecoder().decode(OperatorCommand.self, from: Data(body))
-            commands.withLock { $0.append(command) }
-            return [UInt8](try JSONEncoder().encode(try reply(command)))
+            let call = try OperatorJSON.call(from: body)
+            received.withLock { $0.append(call) }
+            return [UInt8](try JSONEncoder().encode(try reply(call.command)))
         } catch let error as PortError {
             throw error
         } catch {

@@ -33,7 +33,8 @@ struct ControllerBench {
             dns: InMemoryDNS([]),
             notifiers: notifier,
             web: web,
-            supervisor: manager
+            supervisor: manager,
+            digest: { "digest of \($0)" }
         )
         controller = Controller(
             settings: ControllerSettings(id: "c1", region: "c", deadMan: deadMan),
@@ -95,8 +96,14 @@ struct ControllerBench {
     }
 
     /// What the controller answers to an operator.
-    func ask(_ command: OperatorCommand) async throws -> OperatorAnswer {
-        let id = gateway.ask([UInt8](try JSONEncoder().encode(command)), at: time.now.instant)
+    func ask(_ command: OperatorCommand, may role: OperatorRole = .act, token: String? = nil, key: String? = nil)
+        async throws -> OperatorAnswer
+    {
+        let id = gateway.ask(
+            try OperatorJSON.body(of: OperatorCall(command, token: token, key: key)),
+            may: role,
+            at: time.now.instant
+        )
         try await wait(until: { gateway.answer(to: id) != nil }, "no answer comes")
         return try JSONDecoder().decode(OperatorAnswer.self, from: Data(gateway.answer(to: id) ?? []))
     }

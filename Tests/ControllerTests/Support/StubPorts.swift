@@ -21,13 +21,13 @@ final class TestGateway: AgentGateway {
 
     func answer(to request: OperatorRequest.ID) -> [UInt8]? { state.withLock { $0.answers[request] } }
 
-    func ask(_ body: [UInt8], at time: Instant) -> OperatorRequest.ID {
+    func ask(_ body: [UInt8], may role: OperatorRole = .act, at time: Instant) -> OperatorRequest.ID {
         let number = state.withLock { state in
             state.last += 1
             return state.last
         }
         let id = OperatorRequest.ID(connection: ConnectionID(rawValue: number), number: 1)
-        feed.yield([.requested(OperatorRequest(id: id, from: "ada", body: body, at: time))])
+        feed.yield([.requested(OperatorRequest(id: id, from: "ada", may: role, body: body, at: time))])
         return id
     }
 

@@ -22,7 +22,8 @@ extension JournalEvent {
         case .question(.answered(let question, let isApproved, let person, let reason)):
             "question \(question) \(isApproved ? "approved" : "rejected") by \(person): \(reason)"
         case .question(.withdrawn(let question, let reason)): "question \(question) withdrawn: \(reason)"
-        case .controllers, .agent, .plan, .freeze, .failover, .incident, .notification, .dns, .exposure, .followUp:
+        case .controllers, .agent, .plan, .freeze, .failover, .incident, .notification, .dns, .exposure, .followUp,
+            .access:
             "NOT A RECORD OF AN EXECUTION: \(self)"
         }
     }

@@ -116,7 +116,8 @@ struct ApplicationPage {
         return """
             <section class="side" id="side"><h2>People and orders</h2><ul class="plain">\
             \(maybe: application.onCall.map { "<li>On call: \(text: $0)</li>" })\(each: rows)\(maybe: last)\
-            <li>\(view.asking(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
+            <li>\(view.link("Plan", to: view.places.place(of: .plans, id))) · \
+            \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.asking(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
             """
     }
 

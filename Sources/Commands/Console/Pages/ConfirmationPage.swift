@@ -6,6 +6,8 @@ struct ConfirmationPage {
     let order: ConsoleOrder
     /// Of a move.
     let dryRun: DryRun?
+    /// Of a drill.
+    let changes: [String]
     /// Where to go back to, and what was written at an earlier try.
     let fields: [String: String]
     let view: Viewpoint
@@ -17,7 +19,9 @@ struct ConfirmationPage {
         let act = dryRun.map { pinned($0.view) } ?? order
         let seen = dryRun.map { SeenCost($0.view) } ?? (choices.isEmpty ? nil : SeenCost(choices.map(\.choice)))
         let costs = choices.sorted { $0.choice.loss ?? .zero > $1.choice.loss ?? .zero }.map { "\($0): \($1.text)." }
-        let lines = (occasion + costs).map { line -> HTML in #"<p class="lead strong">\#(text: line)</p>"# }
+        let lines = (occasion + costs + changes.map { "\($0.asSentence)." }).map { line -> HTML in
+            #"<p class="lead strong">\#(text: line)</p>"#
+        }
         let form = view.form(act, seen: seen, fields: field, isDenied: dryRun?.view.denials.isEmpty == false)
         // What holds for this case comes before the button, and what holds in general after it.
         let help: HTML = #"<p class="lead" id="help">\#(text: order.help)</p>"#
@@ -35,6 +39,10 @@ struct ConfirmationPage {
         guard let status = view.sight.status else { return [] }
         switch order.command {
         case .answer(let id, _, _): return status.questions.filter { $0.id == id }.map(\.text)
+        case .reviewPlan(let id, _):
+            return status.applications.filter { $0.application == id }.map {
+                "This is about version \($0.planVersion), which is in force now."
+            }
         case .unfreeze(let id, _):
             let freeze = id == nil ? status.freeze : status.applications.first { $0.application == id }?.freeze
             return freeze.map { ["\($0.by) has frozen it: \($0.reason)"] } ?? []

@@ -6,8 +6,7 @@ extension Page {
     static func incidents(_ all: [IncidentView], _ view: Viewpoint) -> Page {
         let newest = all.sorted { $0.openedAt > $1.openedAt }
         let (open, over) = (newest.filter { $0.resolvedAt == nil }, newest.filter { $0.resolvedAt != nil })
-        let title =
-            open.isEmpty ? "No incident is open" : "\(open.count) incident\(open.count == 1 ? " is" : "s are") open"
+        let title = open.count.headline("incident", "open")
         func rows(_ incidents: some Sequence<IncidentView>, _ mark: Mark) -> HTML {
             let rows = incidents.map { one -> HTML in
                 """

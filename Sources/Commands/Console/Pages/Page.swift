@@ -17,6 +17,8 @@ struct Page {
     var isLive = true
     /// Whether people write in it: then it is not loaded again without scripts.
     var hasFields = false
+    /// Whether live.js fetches it every few seconds, and not each second.
+    var refreshesSlowly = false
     /// Why it lacks its facts.
     var trouble: String?
 
@@ -52,7 +54,7 @@ struct Page {
             <body>
             \(Mark.shapes)
             \(maybe: top.map { "<header>\($0)</header>" })
-            <main id="main" class="\(text: layout.rawValue)" tabindex="-1">\(main)</main>
+            <main id="main" class="\(text: layout.rawValue)" tabindex="-1"\(" data-slow", if: refreshesSlowly)>\(main)</main>
             \(keys, if: top != nil)
             </html>
 
@@ -65,7 +67,9 @@ struct Page {
         return """
             <div class="bar"><a href="\(text: view.places.overview)">Holdfast</a><nav aria-label="Pages">\
             <a href="\(text: view.places.overview)" data-keys="g a">Applications</a>\
-            <a href="\(text: view.places.incidents)" data-keys="g i">Incidents\(" (\(text: open))", if: open > 0)</a></nav>\
+            <a href="\(text: view.places.incidents)" data-keys="g i">Incidents\(" (\(text: open))", if: open > 0)</a>\
+            \(each: DayScreen.allCases.map { #"<a class="day" href="\#(text: view.places.place(of: $0))">\#(text: $0.rawValue.asSentence)</a>"# })\
+            <a class="more" href="\(text: view.places.place(["more"]))">More</a></nav>\
             \(age(view))</div>
             """
     }

@@ -16,6 +16,12 @@ struct Places: Sendable {
     func place(of id: ExecutionID) -> String { place(["executions", id.rawValue]) }
     func place(of id: IncidentID) -> String { place(["incidents", id.rawValue]) }
 
+    func place(of screen: DayScreen, _ application: ApplicationID? = nil, query: [String: String] = [:]) -> String {
+        let fields = query.sorted(by: <).map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&")
+        return place([screen.rawValue] + [application?.rawValue].compactMap(\.self))
+            + (query.isEmpty ? "" : "?\(fields)")
+    }
+
     func place(of region: RegionID, for application: ApplicationID) -> String {
         place(["regions", region.rawValue]) + "?application=\(PercentEncoding.encode(application.rawValue))"
     }
@@ -30,6 +36,8 @@ struct Places: Sendable {
     func page(for command: String, of application: ApplicationID) -> String? {
         let words = ConsoleOrder.words(of: command)
         switch (words.dropLast(), words.last ?? "") {
+        case (["ready"], _): return place(of: .readiness)
+        case ([], "agents"): return place(of: .agents)
         case (["explain"], let region): return place(of: RegionID(region), for: application)
         case (["executions", "show"], let id), (["executions", "follow"], let id): return place(of: ExecutionID(id))
         case (["incidents", "show"], let id): return place(of: IncidentID(id))

@@ -6,6 +6,8 @@ struct Viewpoint: Sendable {
     let places: Places
     /// Of the session.
     let token: String
+    /// What the operator's certificate allows.
+    let role: OperatorRole
     /// Where an order leads back to.
     var here: String
     var sight = Sight()
@@ -37,10 +39,14 @@ struct Viewpoint: Sendable {
         let inputs = hidden.compactMap { name, value -> HTML? in
             value.map { #"<input type="hidden" name="\#(text: name)" value="\#(text: $0)">"# }
         }
+        let isAllowed = order.command.needs <= role
+        let lack: HTML =
+            #"<p class="off">This needs the role \#(text: order.command.needs.rawValue); your certificate may only \#(text: role.rawValue).</p>"#
         return """
             <form id="\(text: order.words.joined(separator: "."))" method="post" action="\(text: places.place(["order"]))">\
             \(each: inputs)\(maybe: fields)\
-            <button\(" disabled", if: isDenied || !sight.takesOrders)>\(text: order.label)</button></form>
+            <button\(" disabled", if: isDenied || !isAllowed || !sight.takesOrders)>\(text: order.label)</button>\
+            \(lack, if: !isAllowed)</form>
             """
     }
 

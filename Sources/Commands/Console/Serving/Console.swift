@@ -8,7 +8,7 @@ final class Console: Sendable {
     let entrance: Entrance
     private let cluster: Cluster
     private let environment: CommandEnvironment
-    private let lookout: Lookout
+    let lookout: Lookout
     private let desk: OrderDesk
 
     init(_ cluster: Cluster, in environment: CommandEnvironment) {
@@ -35,7 +35,7 @@ final class Console: Sendable {
         case _: break
         }
         guard let session = await entrance.session(of: request) else { return Page.signIn(places).reply(401, places) }
-        var view = Viewpoint(places: places, token: session.token, here: places.place(path))
+        var view = Viewpoint(places: places, token: session.token, role: cluster.role, here: places.place(path))
         guard !isPost else {
             guard path == ["order"], Entrance.same(request.fields["token"], session.token) else {
                 return .text(403, "this form is not one of the console's own; nothing was done")
@@ -61,7 +61,8 @@ final class Console: Sendable {
     // MARK: Pages
 
     private func show(_ path: [String], _ fields: [String: String], _ view: Viewpoint) async -> PageReply {
-        let limit = Duration.seconds(path.count > 2 ? 20 : 3)
+        // A page that is fetched each second would rather say that it is late.
+        let limit = Duration.seconds(path.count > 2 || path.first.flatMap(DayScreen.init) != nil ? 20 : 3)
         let reply = await environment.result(within: limit) { [self] in
             do throws(CommandFailure) { return try await find(path, fields, view) } catch {
                 let status =
@@ -91,9 +92,7 @@ final class Console: Sendable {
         case (nil, _) where status.applications.count != 1:
             page = OverviewPage(status: status, find: fields["find"] ?? "", view: view).page
         case (nil, _), ("applications", 2):
-            guard
-                let application = status.applications.first(where: { path.isEmpty || $0.application.rawValue == name })
-            else { throw .unknown(ApplicationID(name), among: status.applications.map(\.application)) }
+            let application = try status.applications.only(path.isEmpty ? nil : ApplicationID(name))[0]
             page = ApplicationPage(application: application, status: status, view: view).page
         case ("regions", 2):
             let explanation = try await cluster.ask(.explain(RegionID(name)))
@@ -104,14 +103,31 @@ final class Console: Sendable {
         case ("incidents", 2): page = .incident(try await cluster.ask(.incident(IncidentID(name))), view)
         case ("incidents", 3) where ["report", "report.md", "report.html"].contains(path[2]):
             return try await report(IncidentID(name), as: path[2], view)
+        case ("more", 1): page = .more(view)
+        case ("objectives", 3) where path[2] == "days.csv":
+            return Self.download(
+                try await cluster.ask(.objectivesHistory(ApplicationID(name))).csv,
+                as: "\(name)-days.csv"
+            )
         case ("confirm", 1):
             let order = try ConsoleOrder(fields["order"] ?? "")
             var dryRun: DryRun?
             if let move = order.move { dryRun = try await cluster.dryRun(move) }
-            page = ConfirmationPage(order: order, dryRun: dryRun, fields: fields, view: view).page
-        case _: throw CommandFailure(.usage, "there is no such page")
+            let changes = try await changes(by: order.command)
+            page = ConfirmationPage(order: order, dryRun: dryRun, changes: changes, fields: fields, view: view).page
+        case (let first?, let count):
+            guard let screen = DayScreen(rawValue: first), count <= 2 else {
+                throw CommandFailure(.usage, "there is no such page")
+            }
+            page = try await screen.page(path.dropFirst().first, fields, from: cluster, view)
         }
         return page.reply(200, view)
+    }
+
+    /// What a drill changes, and how that is undone.
+    private func changes(by order: OperatorCommand) async throws(CommandFailure) -> [String] {
+        guard case .drill(let id, let application, _) = order else { return [] }
+        return try await cluster.ask(.drills).first { $0.drill == id && $0.application == application }?.changes ?? []
     }
 
     private func report(_ id: IncidentID, as file: String, _ view: Viewpoint) async throws(CommandFailure) -> PageReply
@@ -119,9 +135,7 @@ final class Console: Sendable {
         let incident = try await cluster.ask(.incident(id))
         let document = try await IncidentReport(of: incident, from: cluster, at: environment.now).document
         guard file != "report" else { return Page.report(document, of: id, view).reply(200, view) }
-        var reply = Self.file(file == "report.md" ? document.markdown : document.html, "text/plain")
-        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode(id.rawValue))-\(file)"
-        return reply
+        return Self.download(file == "report.md" ? document.markdown : document.html, as: "\(id)-\(file)")
     }
 
     // MARK: Orders
@@ -153,6 +167,12 @@ final class Console: Sendable {
 
     private static func file(_ text: String, _ type: String) -> PageReply {
         PageReply(status: 200, type: "\(type); charset=utf-8", body: text)
+    }
+
+    private static func download(_ text: String, as name: String) -> PageReply {
+        var reply = file(text, "text/plain")
+        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode(name))"
+        return reply
     }
 
     /// With `no-referrer` browsers would not name the origin of a form.

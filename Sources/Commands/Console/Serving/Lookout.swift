@@ -22,7 +22,7 @@ extension StatusView {
     fileprivate var canDecide: Bool { undecided == nil && leader != nil }
 }
 
-/// Asks for the status once a second for all pages together, and only while one is open.
+/// Asks for the status once a second for all pages together, and only while one is open or may be opened.
 ///
 /// It asks one controller while that one answers well, and else all at once: one that hangs in a dead region holds up no other.
 actor Lookout {
@@ -43,6 +43,9 @@ actor Lookout {
     private var asking: Set<String> = []
     private var waiting: [Int: AsyncStream<Void>.Continuation] = [:]
     private var waits = 0
+    private var wantedAt: Instant?
+    /// How long the last answer took.
+    private var took = Duration.zero
 
     init(_ cluster: Cluster, in environment: CommandEnvironment) {
         self.cluster = cluster
@@ -55,12 +58,26 @@ actor Lookout {
     /// - Returns: what is known now.
     func sight(isRenewed: Bool = false) async -> Sight {
         if isRenewed { restsUntil = [:] }
-        let trusted = decided.flatMap { age(of: $0) < Self.trustedFor && failures[$0.address] == nil ? $0 : nil }
-        let before = asking.count
+        wantedAt = now
+        let (trusted, before) = (trusted, asking.count)
         ask(trusted.map { [$0.address] } ?? addresses)
-        // While a slow controller thinks, other readers take what it has said last.
-        if asking.count > before || !asking.isEmpty && (isRenewed || trusted == nil) { await waitForNews() }
+        // While a slow controller thinks, readers take what it has said last.
+        let isWorthIt = isRenewed || present.isStale || took < Self.period / 4
+        if isWorthIt, asking.count > before || !asking.isEmpty && (isRenewed || trusted == nil) { await waitForNews() }
         return present
+    }
+
+    /// Between pages, and before the first: a large cluster takes a second to answer, and a page should not wait for that.
+    ///
+    /// - Parameter isExpected: a browser is about to come.
+    func keepUp(isExpected: Bool) {
+        if isExpected { wantedAt = now }
+        guard let wantedAt, now - wantedAt < Self.keptUpFor, asking.isEmpty, trusted == nil else { return }
+        ask(decided.flatMap { failures[$0.address] == nil ? [$0.address] : nil } ?? addresses)
+    }
+
+    private var trusted: Report? {
+        decided.flatMap { age(of: $0) < Self.trustedFor && failures[$0.address] == nil ? $0 : nil }
     }
 
     private var now: Instant { environment.time.now.instant }
@@ -97,13 +114,15 @@ actor Lookout {
 
     private func take(_ result: Result<StatusView, CommandFailure>, from address: String, askedAt: Instant) {
         asking.remove(address)
-        // A controller that takes long has better things to do for as long again.
-        restsUntil[address] = max(askedAt + Self.period, now + min(now - askedAt, Sight.staleAfter))
+        // A controller that takes long has better things to do: for as long again, and longer while pages do not get stale by it.
+        let took = now - askedAt
+        let rest = max(min(took, Sight.staleAfter), min(took * 5, Sight.staleAfter - Self.period - took * 3))
+        restsUntil[address] = max(askedAt + Self.period, now + rest)
         var isGood = false
         switch result {
         case .success(let status):
             let report = Report(status: status, askedAt: askedAt, address: address)
-            failures[address] = nil
+            (failures[address], self.took) = (nil, took)
             isGood = status.canDecide
             if isGood, askedAt >= decided?.askedAt ?? askedAt { decided = report }
             if !isGood, askedAt >= undecided?.askedAt ?? askedAt { undecided = report }
@@ -126,5 +145,6 @@ actor Lookout {
 
     private static let period = Duration.milliseconds(900)
     private static let trustedFor = Duration.milliseconds(2500)
+    private static let keptUpFor = Duration.seconds(300)
     private static let election = Duration.seconds(4)
 }

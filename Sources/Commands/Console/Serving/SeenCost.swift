@@ -9,7 +9,9 @@ struct SeenCost: Sendable {
     private let epoch: String?
 
     /// The greatest loss counts.
-    init(_ choices: [Briefing.Choice]) { (loss, epoch) = (choices.compactMap(\.loss).max(), nil) }
+    init(_ choices: [Briefing.Choice]) { self.init(loss: choices.compactMap(\.loss).max()) }
+
+    init(loss: Duration?) { (self.loss, epoch) = (loss, nil) }
 
     init(_ move: MoveView) {
         (loss, epoch) = (move.waitsForLastWrite == true ? .zero : move.loss?.loss, "\(move.epoch)")

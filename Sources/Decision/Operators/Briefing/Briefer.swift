@@ -10,10 +10,13 @@ struct Briefer {
     let recovery: Recovery
     let state: ApplicationState
     let service: Briefing.Service
+    /// Those that concern the application, or all applications.
+    let openIncidents: [Incident]
 
     init(of state: ApplicationState, by recovery: Recovery) {
         (self.recovery, self.state) = (recovery, state)
         service = recovery.serviceNow(of: state)
+        openIncidents = recovery.cluster.openIncidents(concerning: state.plan.application)
     }
 
     var watch: Watch { recovery.watch }
@@ -145,7 +148,7 @@ struct Briefer {
     private func halted(_ halt: Execution.Halt, in header: ExecutionHeader) -> Briefing {
         let (id, step) = (header.id, halt.step.id)
         let retry = "holdfast executions retry \(id) \(step) --reason …"
-        let then = header.preparing == nil ? "" : "; then the move begins, and \(active) is fenced"
+        let then = header.preparing == nil ? "" : "; then the move begins\(state.fenceWords)"
         // A try that may have taken effect is not repeated before someone has looked.
         let next =
             halt.mayTryAgain && !halt.isInDoubt
@@ -299,11 +302,6 @@ struct Briefer {
     }
 
     // MARK: Finishing
-
-    /// Those that concern the application, or all applications.
-    var openIncidents: [Incident] {
-        cluster.openIncidents.filter { $0.applications.isEmpty || $0.members.contains(application) }
-    }
 
     private var incidentLines: [String] {
         openIncidents.map {

@@ -122,8 +122,8 @@ extension Briefer {
         else { return [] }
         let header = run.header
         let cause = (header.isMove ? state.movedBy : header.preparing).map { " (\($0.summary))" } ?? ""
-        let what =
-            header.isMove ? "\(header.source) was fenced, and the move to \(header.target)" : header.scenario.rawValue
+        let fence = state.plan.fencing == .none ? "" : "\(header.source) was fenced, and "
+        let what = header.isMove ? "\(fence)the move to \(header.target)" : header.scenario.rawValue
         let loss = loss(of: header)
         let beginning = Briefing.Deed(at: start, "\(what) began\(cause)\(loss.map { ", and \($0)" } ?? "")")
         if case .ended(let outcome, _) = run.phase, let end = run.endedAt {

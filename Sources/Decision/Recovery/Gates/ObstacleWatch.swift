@@ -70,11 +70,9 @@ extension Recovery {
     func obstructedSince(_ state: ApplicationState) -> Timestamp? {
         let application = state.plan.application
         let found = obstacleWatch.found[application]?.map(\.since).min().map { now.wall + ($0 - now.instant) }
-        let told = cluster.openIncident(about: .obstacles)?.timeline.first { entry in
-            entry.text.hasPrefix("\(application): ") || entry.text.contains("; \(application): ")
-        }
+        let told = cluster.openIncident(about: .obstacles)?.joinedAt[application]
         let freeze = cluster.freeze(of: application, at: now.wall)
-        return [found, found == nil ? nil : told?.at, state.lossSince, freeze?.since].compactMap(\.self).min()
+        return [found, found == nil ? nil : told, state.lossSince, freeze?.since].compactMap(\.self).min()
     }
 
     private static var interval: Duration { .seconds(30) }

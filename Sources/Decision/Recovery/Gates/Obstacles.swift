@@ -251,7 +251,7 @@ extension Recovery {
     /// Where clients get around a closed fence, both sides may take writes.
     func gapsInFences(_ state: ApplicationState) -> [FoundObstacle] {
         guard state.plan.fencing != .none else { return [] }
-        return watch.agents(of: state.plan).filter { $0.isConnected && !$0.isDrained }.compactMap { agent in
+        return watch.agents.allWithGaps.filter { $0.isConnected && !$0.isDrained }.compactMap { agent in
             let fence = agent.hello?.fences.first { $0.application == state.plan.application }
             let view = fence?.gap.map { ReadinessView.Obstacle("agent \(agent.id) in \(agent.region): \($0)") }
             return view.map { FoundObstacle(.fence, $0, regions: [agent.region]) }

@@ -1,0 +1,47 @@
+/// Records about programs that use the API.
+package enum AccessEvent: Hashable, Codable, Sendable {
+    /// - Parameter digest: SHA-256 of the token, which itself is kept nowhere.
+    case tokenAdded(
+        name: TokenName,
+        digest: String,
+        may: OperatorRole,
+        until: Timestamp,
+        by: OperatorName,
+        reason: String
+    )
+    case tokenRemoved(name: TokenName, by: OperatorName, reason: String)
+    /// An order with an idempotency key was carried out, by the records of the same transaction.
+    /// - Parameter answer: what a repetition gets, as JSON.
+    case orderTaken(key: OrderKey, answer: String)
+}
+
+/// What tells the repetition of an order from a new one.
+package struct OrderKey: Hashable, Codable, Sendable {
+    /// Each caller has keys of their own.
+    package var by: OperatorName
+    package var text: String
+    /// A fingerprint of the order.
+    package var order: String
+
+    package init(by name: OperatorName, text: String, order: String) {
+        (by, self.text, self.order) = (name, text, order)
+    }
+}
+
+extension AccessEvent {
+    var author: OperatorName {
+        switch self {
+        case .tokenAdded(_, _, _, _, let by, _), .tokenRemoved(_, let by, _): by
+        case .orderTaken(let key, _): key.by
+        }
+    }
+
+    var summary: String {
+        switch self {
+        case .tokenAdded(let name, _, let role, let until, let by, let reason):
+            "token \(name) added by \(by), may \(role.rawValue) until \(until.text): \(reason)"
+        case .tokenRemoved(let name, let by, let reason): "token \(name) removed by \(by): \(reason)"
+        case .orderTaken(let key, _): "that order of \(key.by) had the key \(key.text)"
+        }
+    }
+}

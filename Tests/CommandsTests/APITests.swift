@@ -1,0 +1,292 @@
+import Domain
+import Foundation
+import OperatorAPI
+import Ports
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import Commands
+
+/// A program at an API whose time stands still but for its pauses.
+private struct Caller {
+    let time = HastyTime()
+    let token = Token()
+    let api: API
+
+    init(_ controllers: FakeController...) throws {
+        let environment = try Bench(controllers).commandEnvironment(time, FakeTerminal())
+        api = API(Cluster(controllers, in: environment) { _ in nil }, in: environment)
+    }
+
+    /// A POST if there is a body.
+    func ask(_ path: String, _ body: String? = nil, headers: [String: String] = [:], from peer: String = "192.0.2.1")
+        async -> PageReply
+    {
+        let all = ["authorization": "Bearer \(token.text)", "content-type": "application/json"].merging(headers) { $1 }
+        let request = PageRequest(
+            method: body == nil ? "GET" : "POST",
+            target: "/v1" + path,
+            headers: all,
+            body: Array((body ?? "").utf8),
+            peer: peer
+        )
+        return await api.answer(request)
+    }
+}
+
+/// Short pauses are over at once, and long waits never.
+private final class HastyTime: TimeSource {
+    private let time = ManualTime()
+
+    var now: Moment { time.now }
+
+    func advance(by duration: Duration) { time.advance(by: duration) }
+
+    func sleep(until instant: Instant) async throws {
+        let wait = instant - now.instant
+        if wait <= .seconds(1) { advance(by: wait) } else { try await time.sleep(until: instant) }
+    }
+}
+
+struct APITests {
+    private static let examples = [
+        "application": "printapp", "region": "us-east-1", "execution": "printapp-1", "incident": "INC-1",
+    ]
+
+    private static func filled(_ text: String) -> String {
+        text.replacing(/\{(\w+)\}/) { examples[String($0.1)] ?? "" }
+    }
+
+    @Test func everyCommandHasARoute() throws {
+        let file = URL(filePath: #filePath).appending(path: "../../../Sources/OperatorAPI/OperatorCommand.swift")
+            .standardized
+        let cases = try String(contentsOf: file, encoding: .utf8).split(separator: "\n").prefix {
+            !$0.contains("package var")
+        }
+        .compactMap { $0.firstMatch(of: /^    case (\w+)/).map { String($0.1) } }
+        // Without their options, two routes give the plain question.
+        let commands =
+            Route.all.compactMap(\.example.command)
+            + Route.all.compactMap { route in
+                try? route.work(Input(texts: Self.examples.filter { route.hasInPath($0.key) }, body: [:])).command
+            }
+        #expect(cases.count > 30 && Set(cases) == Set(commands.map { String("\($0)".prefix { $0 != "(" }) }))
+        #expect(
+            Route.all.allSatisfy { $0.example.command?.isQuestion == true || $0.method == "POST" },
+            "GET changes nothing"
+        )
+        #expect(Set(Route.all.map(\.name)).count == Route.all.count)
+    }
+
+    @Test(arguments: Route.all.filter { $0.method == "GET" && $0.commandLine != nil }.map(\.name))
+    func anAnswerIsWhatTheCommandLinePrints(name: String) async throws {
+        let route = try #require(Route.all.first { $0.name == name })
+        let words = Self.filled(route.commandLine ?? "").split(separator: " ").map(String.init)
+        let printed = try await Bench([Day.controller()]).runAsOperator(words + ["--output", "json"])
+        let reply = try await Caller(Day.controller()).ask(Self.filled(route.path))
+        #expect(reply.status == 200 && reply.body == printed.output)
+    }
+
+    @Test(arguments: [
+        (
+            "/applications/printapp/moves",
+            #"{"kind":"failover","reason":"x","acceptedLoss":"22m","overrides":["readiness"],"target":"b"}"#,
+            "failover printapp --reason x --accept-loss 22m --override readiness --to b --no-follow", 202
+        ),
+        (
+            "/applications/printapp/moves", #"{"kind":"failback","reason":"x","dryRun":true,"target":null}"#,
+            "failback printapp --reason x --dry-run", 200
+        ),
+        ("/questions/Q-7/answer", #"{"isApproved":false}"#, "reject Q-7", 200),
+        (
+            "/applications/printapp/freeze", #"{"reason":"x","for":"1h30m"}"#, "freeze printapp --reason x --for 1h30m",
+            200
+        ),
+        (
+            "/executions/printapp-1/skip", #"{"step":"dns","reason":"x"}"#, "executions skip printapp-1 dns --reason x",
+            200
+        ),
+        (
+            "/agents/east-1/undrain", #"{"reason":"x","rejoined":true}"#, "agents undrain east-1 --reason x --rejoined",
+            200
+        ),
+        ("/controllers/c1/replace", #"{"with":"c4","reason":"x"}"#, "controllers replace c1 c4 --reason x", 200),
+        ("/incidents/INC-1/acknowledge", "", "incidents ack INC-1", 200),
+    ])
+    func anOrderIsThatOfTheCommandLine(path: String, body: String, line: String, status: Int) async throws {
+        let (typedAt, postedAt) = (Day.controller(), Day.controller())
+        let printed = try await Bench([typedAt]).runAsOperator(
+            line.split(separator: " ").map(String.init) + ["--output", "json"]
+        )
+        let caller = try Caller(postedAt)
+        let reply = await caller.ask(path, body)
+        #expect(postedAt.asked == typedAt.asked && postedAt.calls.map(\.token) == [caller.token.text])
+        #expect(reply.status == status && reply.body == printed.output)
+    }
+
+    @Test(
+        arguments: [
+            (
+                "/applications/printapp/moves", #"{"kind":"failover","reason":"x","dry_run":true}"#, 400,
+                #"did you mean \"dryRun\""#
+            ),
+            (
+                "/applications/printapp/moves", #"{"kind":"failover","reason":"x","dryRun":"true"}"#, 400,
+                "must be true or false"
+            ),
+            (
+                "/applications/printapp/moves?dryRun=true", #"{"kind":"failover","reason":"x"}"#, 400,
+                "belongs in the JSON body"
+            ),
+            ("/applications/printapp/moves", #"{"kind":"#, 400, "one JSON object"),
+            ("/freeze", #"{"reason":"x","application":"printapp"}"#, 400, "unknown field"),
+            ("/freeze", #"{"reason":" "}"#, 400, "not blank"), ("/freeze", "{}", 400, "is missing"),
+            ("/freeze", #"{"reason":"x","for":"99999999999999d"}"#, 400, "a duration"),
+            ("/freeze", #"{"reason":\#(String(repeating: "[", count: 100_000))}"#, 400, "one JSON object"),
+            ("/freeze", #"{"reason":"x","a":[\#(String(repeating: "0,", count: 500_000))0]}"#, 400, "one JSON object"),
+            ("/journal?limit=0", nil, 400, "from 1 to 500"), ("/journal?after=1&after=2", nil, 400, "twice"),
+            ("/freeze", nil, 405, "takes POST"), ("/statsu", nil, 404, "/v1/status"),
+        ] as [(String, String?, Int, String)]
+    )
+    func aWrongRequestReachesNoController(path: String, body: String?, status: Int, words: String) async throws {
+        let controller = Day.controller()
+        let reply = try await Caller(controller).ask(path, body)
+        #expect(
+            reply.status == status && reply.type == "application/problem+json" && reply.body.contains(words),
+            "\(reply.body)"
+        )
+        #expect(controller.asked.isEmpty)
+    }
+
+    @Test(arguments: ["", "Bearer ", "Basic YTpi", "Bearer holdfast_1"])
+    func withoutATokenNoRouteAsksInTheNameOfTheCertificate(header: String) async throws {
+        let controller = Day.controller()
+        let caller = try Caller(controller)
+        for route in Route.all {
+            let reply = await caller.ask(
+                route.path.replacing(/\{\w+\}/, with: "a"),
+                route.method == "GET" ? nil : "{}",
+                headers: ["authorization": header]
+            )
+            #expect(reply.status == 401 && reply.headers["www-authenticate"] == "Bearer", "\(route.path)")
+        }
+        #expect(controller.asked.isEmpty)
+    }
+
+    @Test func guessingStopsForThatAddressButNotForItsGoodTokens() async throws {
+        let isKnown = Mutex(true)
+        let caller = try Caller(
+            FakeController { isKnown.withLock { $0 } ? Day.answer($0) : OperatorAnswer(refusal: .token, "no") }
+        )
+        func guess(from peer: String) async -> Int {
+            await caller.ask("/status", headers: ["authorization": "Bearer \(Token().text)"], from: peer).status
+        }
+        #expect(await caller.ask("/status").status == 200)
+        isKnown.withLock { $0 = false }
+        for _ in 1...10 { #expect(await guess(from: "192.0.2.1") == 401) }
+        #expect(await [guess(from: "192.0.2.1"), guess(from: "192.0.2.2")] == [429, 401])
+        isKnown.withLock { $0 = true }
+        #expect(await caller.ask("/status").status == 200)
+        caller.time.advance(by: .seconds(60))
+        #expect(await guess(from: "192.0.2.1") == 200)
+    }
+
+    @Test func aTokenThatHasEndedKeepsNoOtherOut() async throws {
+        let caller = try Caller(FakeController { _ in OperatorAnswer(refusal: .token, "it has ended") })
+        for _ in 1...20 { #expect(await caller.ask("/status").status == 401) }
+        #expect(await caller.ask("/status", headers: ["authorization": "Bearer \(Token().text)"]).status != 429)
+    }
+
+    @Test func aYesDoesNotGoOutAfterItsCallerMayHaveBeenAnswered() async throws {
+        let clock = Mutex<HastyTime?>(nil)
+        let controller = FakeController { command in
+            clock.withLock { $0?.advance(by: .seconds(20)) }
+            return Day.answer(command)
+        }
+        let caller = try Caller(controller)
+        clock.withLock { $0 = caller.time }
+        let reply = await caller.ask("/questions/Q-7/answer", #"{"isApproved":true,"seenLoss":"41s"}"#)
+        #expect(reply.status == 503 && controller.orders.isEmpty)
+    }
+
+    @Test(arguments: [("41s", 200), ("10s", 409)])
+    func aYesThatWouldCostMoreThanWasSeenIsNotSent(seen: String, status: Int) async throws {
+        let controller = Day.controller()
+        let reply = try await Caller(controller).ask(
+            "/questions/Q-7/answer",
+            #"{"isApproved":true,"seenLoss":"\#(seen)"}"#
+        )
+        #expect(reply.status == status && controller.orders.count == (status == 200 ? 1 : 0))
+    }
+
+    @Test func anOrderIsRepeatedWithItsKeyUntilALeaderAnswers() async throws {
+        let tries = Mutex(0)
+        let controller = FakeController { command throws(PortError) in
+            switch tries.withLock({
+                $0 += 1; return $0
+            }) {
+            case 1: throw PortError(.outcomeUnknown, "it has died")
+            case 2: return OperatorAnswer(.noQuorumOrLeader, "there is no leader")
+            case _: return Day.answer(command)
+            }
+        }
+        let reply = try await Caller(controller).ask("/freeze", #"{"reason":"x"}"#)
+        #expect(
+            reply.status == 200
+                && controller.calls.map(\.key) == Array(repeating: reply.headers["idempotency-key"] ?? "none", count: 3)
+        )
+    }
+
+    @Test(arguments: [(PortError.Code.unavailable, 503), (.outcomeUnknown, 504)])
+    func whatIsNotKnownIsNeverCalledUndone(first: PortError.Code, status: Int) async throws {
+        let isFirst = Mutex(true)
+        let controller = FakeController { _ throws(PortError) in
+            throw PortError(
+                isFirst.withLock { was in
+                    defer { was = false }; return was
+                } ? first : .unavailable,
+                "no answer"
+            )
+        }
+        #expect(try await Caller(controller).ask("/freeze", #"{"reason":"x"}"#).status == status)
+    }
+
+    @Test func aTestOfAChannelIsNotRepeated() async throws {
+        let controller = FakeController { _ throws(PortError) in throw PortError(.outcomeUnknown, "no answer") }
+        #expect(
+            try await Caller(controller).ask("/channels/pager/test", "").status == 504 && controller.asked.count == 1
+        )
+    }
+
+    @Test func streamsAreCountedUntilTheyAreLetGo() async throws {
+        let caller = try Caller(Day.controller())
+        var open: [PageReply] = []
+        for _ in 1...32 { open.append(await caller.ask("/events")) }
+        #expect(await caller.ask("/events").status == 429 && open.allSatisfy { $0.more != nil })
+        open.removeLast()
+        #expect(await caller.ask("/events").status == 200)
+        withExtendedLifetime(open) {}
+    }
+
+    @Test func aReaderBeyondTheEndOfTheJournalIsTold() async throws {
+        let reply = try await Caller(Day.controller()).ask("/events", headers: ["last-event-id": "999999"])
+        #expect(reply.status == 404 && reply.body.contains("the journal ends at"))
+    }
+
+    /// Programs rely on it: a change shows here.
+    @Test func theDescriptionIsAsItWas() async throws {
+        let reply = try await Caller(Day.controller()).ask("/openapi.json", headers: ["authorization": ""])
+        let document = try JSONDecoder().decode(JSON.self, from: Data(reply.body.utf8))
+        guard case .object(let paths)? = document["paths"],
+            case .object(let schemas)? = document["components"]?["schemas"]
+        else {
+            Issue.record("\(reply.body)")
+            return
+        }
+        let lines = try (paths.sorted { $0.key < $1.key } + schemas.sorted { $0.key < $1.key }).map {
+            "\($0.key) \(try JSONText.line(of: $0.value))\n"
+        }
+        try golden.check(lines.joined(), against: "openapi.txt")
+    }
+}
