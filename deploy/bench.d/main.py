@@ -52,8 +52,8 @@ def main():
     one.add_argument("--applications", type=int, default=200)
     one.set_defaults(measure=measure_many)
     one = commands.add_parser("console", help="the same with many agents, and with the console open or not")
-    one.add_argument("--applications", type=int, default=20)
-    one.add_argument("--agents", type=crowd_size, default=200)
+    one.add_argument("--applications", type=int, default=200)
+    one.add_argument("--agents", type=crowd_size, default=10_000)
     one.set_defaults(measure=measure_console)
     one = commands.add_parser("rest", help="what three controllers cost while nothing happens")
     one.add_argument("--agents", type=crowd_size, default=1000)
@@ -114,7 +114,8 @@ def measure_console(chosen):
 def tell_console(facts):
     seen = facts["watched"]
     print(f"\nthe overview has {seen['kb']} KB and is painted after {seen['first_paint_ms']} ms (median; at most "
-          f"{seen['slowest_paint_ms']} ms); a page takes the console {seen['processor_ms_a_page']} ms of a processor")
+          f"{seen['slowest_paint_ms']} ms), of which the console takes {seen['answered_ms']} ms; "
+          f"a page takes the console {seen['processor_ms_a_page']} ms of a processor")
     for name, words in ("watched", "with seven tabs"), ("unwatched", "without the console"):
         print(f"{words}, the first application runs elsewhere after {facts[name]['first']} s, the last after {facts[name]['last']} s")
 

@@ -32,7 +32,7 @@ checks:
   web:
     uses: tcp
     with: {{address: "{{{{region.endpoints.web}}}}"}}
-    every: 5s
+    every: {every}
     critical: true
     from: [local, vantage]
 dns:
@@ -53,8 +53,8 @@ def measure(lab: Any, applications: int) -> dict[str, Any]:
     return lose_their_region(lab, prepare(lab, applications), applications + 1)
 
 
-def prepare(lab: Any, applications: int) -> dict[str, int]:
-    """Until all are well; returns their priorities."""
+def prepare(lab: Any, applications: int, every: str = "5s") -> dict[str, int]:
+    """Until all are well, with checks of that period; returns their priorities."""
     # Not in the order of their names.
     order = random.Random(1).sample(range(applications), applications)
     priorities = {f"app-{number:03}": priority for number, priority in enumerate(order)}
@@ -62,7 +62,7 @@ def prepare(lab: Any, applications: int) -> dict[str, int]:
     lab.cluster.equipment = {region.name: f"unit: {UNIT}\n" for region in SERVING}
     lab.open_shop()
     with ThreadPoolExecutor(3) as people:
-        list(people.map(lambda one: begin(lab, *one), priorities.items()))
+        list(people.map(lambda name: begin(lab, name, priorities[name], every), priorities))
     lab.journal.start()
     lab.wait("all regions to be seen", PATIENCE, lambda: all(
         region.get("verdict") == "healthy" for one in lab.ask("status")["applications"] for region in one["regions"]))
@@ -80,9 +80,9 @@ def lose_their_region(lab: Any, priorities: dict[str, int], moves: int) -> dict[
             "too_early": sum(priority >= place + AT_ONCE for place, priority in enumerate(moved))}
 
 
-def begin(lab: Any, name: str, priority: int) -> None:
+def begin(lab: Any, name: str, priority: int, every: str) -> None:
     file = lab.directory / f"{name}.yaml"
-    file.write_text(PLAN.format(name=name, priority=priority, zone=NAME).replace("/WORLD", str(lab.directory)))
+    file.write_text(PLAN.format(name=name, priority=priority, every=every, zone=NAME).replace("/WORLD", str(lab.directory)))
     lab.order("plan", "apply", file, reason="first").must_be(DONE)
     lab.order("dns", "adopt", name, "public", reason="first").must_be(DONE)
 

@@ -22,11 +22,13 @@ from world.regions import AGENTS, WITNESS, Region
 
 TABS, LOADS = 7, 5
 PAINTED = "return performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
+ANSWERED = "const one = performance.getEntriesByType('navigation')[0]; return one.responseEnd - one.requestStart"
 
 
 def measure(lab: Any, applications: int, agents: int, is_watched: bool) -> dict[str, Any]:
     lab.cluster.environment |= PLAIN_TLS
-    priorities = many.prepare(lab, applications)
+    # Checks every 5 s, and the shops that answer them, would take one of two processors.
+    priorities = many.prepare(lab, applications, every="15s")
     add_agents(lab, agents - len(AGENTS))
     facts = watch(lab) if is_watched else {}
     # The crowd goes on saying that the print shop is up, so that one stays.
@@ -47,20 +49,26 @@ def add_agents(lab: Any, number: int) -> None:
     crowd.assigned = crowd.assignment(address)
     figures(crowd.report_to(address, number, 2 * many.PATIENCE))
     time.sleep(many.SETTLING)
+    lab.wait("all to be well again", many.PATIENCE, lambda: all(
+        one["briefing"]["service"] == "served" for one in lab.ask("status")["applications"]))
 
 
 def watch(lab: Any) -> dict[str, float]:
-    console, browser = Console(lab), Browser(lab)
+    # On a desk neither would wait for the cluster's programs, which keep both processors busy here.
+    os.nice(-10)
+    console = Console(lab)
+    os.nice(10)
+    browser = Browser(lab, has_own_share=True)
     browser.open(console.address)
     browser.read("applications", "h1")
     cookie = f"holdfast={browser.driver.get_cookies()[0]['value']}"
-    paints = []
+    paints, answers = [], []
     for _ in range(LOADS):
-        # Until the console has stopped asking, so that each load waits for the controller.
         browser.open("about:blank")
         time.sleep(3)
         browser.open(console.overview)
         paints.append(browser.wait_for("a paint", lambda: browser.script(PAINTED)))
+        answers.append(browser.script(ANSWERED))
     # It would take the processors from the controller; on a desk it has its own.
     browser.end()
 
@@ -82,7 +90,7 @@ def watch(lab: Any) -> dict[str, float]:
     for _ in range(TABS):
         threading.Thread(target=tab, daemon=True).start()
     return {"first_paint_ms": round(statistics.median(paints)), "slowest_paint_ms": round(max(paints)),
-            "kb": round(max(sizes) / 1000), "processor_ms_a_page": round(cost * 1000, 1)}
+            "answered_ms": round(statistics.median(answers)), "kb": round(max(sizes) / 1000), "processor_ms_a_page": round(cost * 1000, 1)}
 
 
 def used(console: Console) -> float:
