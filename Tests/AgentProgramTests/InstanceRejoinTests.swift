@@ -127,6 +127,8 @@ struct InstanceRejoinTests {
             try call("stop_db_instance", #"{"DBInstanceIdentifier": "\#(kept)"}"#)
         }
         if steps > 3 {
+            // After its promotion the source is backed up for a few looks.
+            for _ in 1...3 { try agent.aws.call("rds@us-west-2", "describe_db_instances", "{}") }
             let west = "arn:aws:rds:us-west-2:123456789012:db:\(new)"
             let permission =
                 "DestinationRegion=us-east-1&SourceDBInstanceIdentifier=\(west)&KmsKeyId=key-east&X-Amz-Signature=1"

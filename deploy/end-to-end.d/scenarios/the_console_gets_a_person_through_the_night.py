@@ -203,7 +203,7 @@ def what_is_too_much_is_closed(world: World, console: Console, browser: Browser)
     path = console.overview.removeprefix(base(console))
     head = f"GET {path} HTTP/1.1\r\nhost: 127.0.0.1:{console.port}\r\n".encode()
     expect(b" 401 " in answer(head + b"\r\n"), "an ordinary request is answered")
-    for more in b"a: b\r\n" * 10_000 + b"\r\n", b"a: " + b"b" * 70_000 + b"\r\n\r\n", b"content-length: 999999\r\n\r\n" + bytes(999_999):
+    for more in b"a: b\r\n" * 10_000 + b"\r\n", b"a: " + b"b" * 70_000 + b"\r\n\r\n", b"content-length: 3000000\r\n\r\n" + bytes(3_000_000):
         expect(b" 401 " not in answer(head + more), f"a request of {len(more)} bytes is not looked at")
     crowd = [socket.create_connection(("127.0.0.1", console.port), 60) for _ in range(300)]
     expect(answer(head + b"\r\n") == b"", "one more connection is closed")
