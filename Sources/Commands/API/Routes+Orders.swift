@@ -293,7 +293,7 @@ extension Route {
         post(
             "/channels/{channel}/test",
             "testChannel",
-            "Sends a test page; each request sends one, whatever its key.",
+            "Sends a test page; each request sends one, even with the same key.",
             like: "notify test {channel}"
         ) {
             input throws(CommandFailure) in
