@@ -17,11 +17,18 @@ extension FenceDefinition {
         let key = "fences.\(fence.description.application)"
         let commands = [close, open, extend, hardStop?.command].compactMap { $0?.words }
         var defects = commands.compactMap { Command($0, user: user).defect(in: environment) }
+        var warnings: [SetupFinding] = []
         if let fence = fence as? NFTablesFence {
             if let missing = Command(["nft"]).defect(in: environment) {
                 defects.append("\(missing): apt install nftables")
-            } else if let defect = await fence.defectOfInstallation() {
-                defects.append("nft would not install it: \(defect)")
+            } else {
+                switch await fence.tryInstallation() {
+                case .passed: break
+                case .slow(let limit):
+                    let remedy = "if that happens often, raise limit and fence_timeout"
+                    warnings = [.warning("\(key): nft took longer than \(limit.text); \(remedy)")]
+                case .failed(let reason): defects.append("nft would not install it: \(reason)")
+                }
             }
         }
         await (fence as? PostgresFence)?.look()
@@ -34,7 +41,7 @@ extension FenceDefinition {
             case .command: "its commands"
             case .postgres: "the tables of its database"
             }
-        return [.ok("\(key): \(guarded), closed within \(fence.description.bound.text)")]
+        return [.ok("\(key): \(guarded), closed within \(fence.description.bound.text)")] + warnings
             + (await gaps(of: fence.description.application, at: key))
     }
 

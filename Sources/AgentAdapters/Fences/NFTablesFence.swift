@@ -95,11 +95,21 @@ package actor NFTablesFence: Fence {
         return found == closed ? .wasClosed : .wasOpen
     }
 
-    /// Why nft would not install the fence; `nil` if it would. It is only asked, and changes nothing.
-    func defectOfInstallation() async -> String? {
+    enum Trial: Equatable {
+        case passed
+        /// It passes when it has more time than the fence gives it.
+        case slow(limit: Duration)
+        case failed(String)
+    }
+
+    /// Whether nft would install the fence. It is only asked, and changes nothing.
+    func tryInstallation() async -> Trial {
         let command = Command(program + ["--check", "-f", "-"], input: ruleset.installation)
-        let (end, lastWords) = await CommandRun(command, limits: limits).runQuietly()
-        return end == .exited(0) ? nil : end.summary(with: lastWords)
+        if await CommandRun(command, limits: limits).runQuietly().0 == .exited(0) { return .passed }
+        // A busy moment of the host is no defect of the fence.
+        let patient = CommandLimits(timeout: limits.timeout + .seconds(10), starting: CommandLimits.patientStart)
+        let (end, lastWords) = await CommandRun(command, limits: patient).runQuietly()
+        return end == .exited(0) ? .slow(limit: limits.timeout) : .failed(end.summary(with: lastWords))
     }
 
     private func lift(until deadline: Instant) async -> Bool {

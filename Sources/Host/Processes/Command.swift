@@ -105,7 +105,7 @@ package enum CommandEnd: Hashable, Sendable {
         case .timedOut: "timed out and was killed"
         case .stopped: "was stopped"
         case .notStarted(let reason): "could not be started: \(reason)"
-        case .leftBehind: "was killed but still exists: it waits for a device that hangs"
+        case .leftBehind: "was killed but still exists: the host is very busy, or a device hangs"
         }
     }
 }

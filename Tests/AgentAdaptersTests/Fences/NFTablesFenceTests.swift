@@ -333,6 +333,20 @@ import Testing
         #expect(fence.description.defect != nil)
     }
 
+    @Test(arguments: [
+        ("sleep 0.2", NFTablesFence.Trial.slow(limit: .milliseconds(10))), ("exit 1", .failed("exit code 1")),
+    ])
+    func aSlowNftIsNotOneThatRefuses(script: String, trial: NFTablesFence.Trial) async {
+        let definition = FenceDefinition(
+            kind: .nftables,
+            fenceTimeout: ConfiguredDuration(.seconds(2)),
+            ports: [5432],
+            limit: ConfiguredDuration(.milliseconds(10))
+        )
+        let fence = NFTablesFence(definition, for: "printapp", by: ["sh", "-c", script], log: testLog)
+        #expect(await fence.tryInstallation() == trial)
+    }
+
     @Test func aFenceTimeoutShorterThanTheBoundIsADefect() throws {
         let definition = FenceDefinition(
             kind: .nftables,
