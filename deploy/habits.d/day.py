@@ -231,7 +231,8 @@ class Day:
         lost = [company.east.name, *(host.known for host in company.east.hosts)]
         words = self.daylight.words + [habit.paged for habit in self.habits if habit.paged]
         rules.pages_have_causes(company.pager.pages, words, self.outage, lost)
-        rules.pages_come_once(company.pager.pages)
+        of_moves = [habit.paged for habit in self.habits if habit.paged and habit.each_move]
+        rules.pages_come_once(company.pager.pages, of_moves, [began for _, began in self.turns])
         self.read_pages()
 
 

@@ -16,6 +16,7 @@ if Holdfast says that it would stop a move, and otherwise when the lost region i
 `holdfast ready` names, if it says no.
 
 Where a page is right but need not come, as when a planned move stops orders for a while, `PAGED` is the cause that such a page has to name.
+With `EACH_MOVE = True` it may come once for each move.
 
 Two habits that have a word of `ABOUT` in common are never drawn together: no server has two versions.
 """
@@ -39,6 +40,7 @@ class Habit:
     who: str
     told: str | None
     paged: str | None
+    each_move: bool
     about: frozenset[str]
     moments: frozenset[str]
 
@@ -56,9 +58,10 @@ def read(file: Path) -> Habit:
     moments = {one.name for one in module.body if isinstance(one, ast.FunctionDef)}
     if not moments or not moments <= set(MOMENTS):
         raise SystemExit(f"{file}: its functions must be some of {', '.join(MOMENTS)}")
-    told, paged, about = (ast.literal_eval(values[name]) if name in values else None for name in ("TOLD", "PAGED", "ABOUT"))
+    told, paged, each_move, about = (
+        ast.literal_eval(values[name]) if name in values else None for name in ("TOLD", "PAGED", "EACH_MOVE", "ABOUT"))
     who = (ast.get_docstring(module) or "").partition("\n")[0]
-    return Habit(file.stem, who, told, paged, frozenset((about or "").split()), frozenset(moments))
+    return Habit(file.stem, who, told, paged, bool(each_move), frozenset((about or "").split()), frozenset(moments))
 
 
 @cache

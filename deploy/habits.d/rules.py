@@ -1,6 +1,7 @@
 """The six rules that every world is held to, judged by what customers, the shop's own job and the pager have seen."""
 
 import re
+from bisect import bisect
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -86,8 +87,13 @@ def pages_have_causes(pages: list[Message], words: list[str], outage: tuple[floa
         hold(5, any(name in page.text for name in lost), f"a page does not name what was lost: {page.text}")
 
 
-def pages_come_once(pages: list[Message]) -> None:
-    twice = [title for (_, title), times in Counter((one.key, one.title) for one in pages).items() if times > 1]
+def pages_come_once(pages: list[Message], causes_of_moves: list[str], moves: list[float]) -> None:
+    """A cause that each move brings again is new trouble each time."""
+
+    def trouble(page: Message) -> int:
+        return bisect(moves, page.at) if any(cause in page.text for cause in causes_of_moves) else 0
+
+    twice = [title for (_, title, _), times in Counter((one.key, one.title, trouble(one)) for one in pages).items() if times > 1]
     hold(5, not twice, f"a page came more than once: {twice}")
 
 

@@ -5,6 +5,7 @@ from company import Company
 ABOUT = "replication"
 # After a move home no order is confirmed until the other side has rejoined.
 PAGED = "wait for a synchronous standby"
+EACH_MOVE = True
 
 
 def files(company: Company) -> None:
