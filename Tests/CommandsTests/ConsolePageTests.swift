@@ -52,13 +52,17 @@ struct ConsolePageTests {
     }
 
     @Test(arguments: [
-        (Verdict.healthy, ["switchover"]), (.degraded, ["switchover", "failover"]), (.failed, ["failover"]),
+        (Verdict.healthy, Briefing.Service.served, ["switchover"]), (.healthy, .notServed, ["switchover", "failover"]),
+        (.degraded, .notServed, ["switchover", "failover"]), (.failed, .notServed, ["failover"]),
     ])
-    func aMoveThatLosesNothingIsOfferedWhileItMayWork(verdict: Verdict, kinds: [String]) async throws {
+    func aMoveThatLosesNothingIsOfferedWhileItMayWork(verdict: Verdict, service: Briefing.Service, kinds: [String])
+        async throws
+    {
         night.status.withLock { status in
             guard var application = status?.applications[0] else { return }
             application.activeRegion = application.regions[0].region
             application.regions[0].verdict = verdict
+            application.briefing?.service = service
             status?.applications = [application]
         }
         let page = try await Visit(night.controller()).get().body

@@ -51,7 +51,7 @@ extension Watch {
             guard let first = group.first, group.allSatisfy({ $0.takesWrites == false }) else { continue }
             let agent = databases.first { $0.1 == first }?.0
             let reason = first.reason.map { ": \($0)" } ?? ""
-            return "the database \(first.name) of agent \(agent?.rawValue ?? "") takes none\(reason)"
+            return "the database \(first.name) of agent \(agent?.rawValue ?? "") takes no writes\(reason)"
         }
         return nil
     }

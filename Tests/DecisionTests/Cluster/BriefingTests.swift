@@ -105,6 +105,14 @@ import Testing
         #expect(looks > 5 && cluster.briefing?.service == .served)
     }
 
+    @Test func troubleOfTheTargetIsNamedDuringAMove() {
+        let cluster = Cluster.healthy()
+        cluster.failTheHookOfAFailover()
+        cluster.kill("b")
+        cluster.run(for: .seconds(30))
+        #expect(cluster.briefing?.wrong.contains { $0.hasPrefix("b ") } == true, "\(cluster.briefing?.wrong ?? [])")
+    }
+
     @Test func noFailoverIsOfferedToARegionThatCannotTakeOver() throws {
         let cluster = Cluster.healthy()
         cluster.unready = ["b"]

@@ -59,7 +59,9 @@ import Testing
         let id = try Self.move(cluster)
         #expect(Self.ending(cluster) == nil)
         let view = cluster.controller.cluster.executions[id]?.view(at: cluster.moment)
-        #expect(view?.waitingFor == ["writes to work in b: the database main of agent b1 takes none: it is a standby"])
+        #expect(
+            view?.waitingFor == ["writes to work in b: the database main of agent b1 takes no writes: it is a standby"]
+        )
         cluster.introduce("b1") { $0.databases = [Self.main(true), Self.main(false, "spare")] }
         cluster.run(for: .milliseconds(100))
         #expect(Self.ending(cluster) == .succeeded)

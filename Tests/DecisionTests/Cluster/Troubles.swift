@@ -208,7 +208,7 @@ extension Cluster {
     }
 
     /// Its cause is repaired afterwards.
-    fileprivate func failTheHookOfAFailover() {
+    func failTheHookOfAFailover() {
         for agent in agents.values { agent.hookEnding = .failed(exitCode: 2, summary: "no file") }
         kill("a")
         run(for: .seconds(30))

@@ -28,7 +28,7 @@ struct ApplicationPage {
         let first = briefing.wrong.first ?? "It is active in \(application.activeRegion)"
         return """
             <section class="head"><h1 aria-live="polite">\(text: briefing.headline)</h1>\
-            <p class="lead">\(maybe: since)\(text: first).\(each: holds)</p></section>
+            <p class="lead">\(maybe: since)\(text: first)\(".", if: ![".", "?"].contains(first.last))\(each: holds)</p></section>
             """
     }
 
@@ -164,12 +164,13 @@ struct ApplicationPage {
             """
     }
 
-    /// A planned move as long as the active region may be able to take part in one, and a failover unless it is healthy.
+    /// A planned move as long as the active region may be able to take part in one, and a failover unless all is well there.
     private func moves(to region: RegionView) -> [HTML] {
         let planned: MoveOrder.Kind = region.role == .active ? .failback : .switchover
         let kinds: [MoveOrder.Kind] =
             switch application.regions.first(where: { $0.region == application.activeRegion })?.verdict {
-            case nil, .healthy: [planned]
+            case nil: [planned]
+            case .healthy: application.told.service == .notServed ? [planned, .failover] : [planned]
             case .degraded, .unknown: [planned, .failover]
             case .failed, .unreachable, .isolated: [.failover]
             }

@@ -10,7 +10,7 @@ extension Briefer {
     var causes: [String] {
         guard service != .served else { return [] }
         if let move = cluster.openRecovery(of: application)?.state.header, move.isMove {
-            return badVerdict(on: move.source)
+            return badVerdict(on: move.source) + badVerdict(on: move.target)
         }
         guard state.assignment.isActivated else { return [] }
         let refusal = watch.refusalOfDatabases(to: application, in: active).map { ["writes fail: \($0)"] } ?? []
