@@ -86,7 +86,7 @@ extension Controller {
     private func win(_ process: ControllerProcess) async throws(PortError) -> Term? {
         do throws(PortError) {
             let won = try await ports.store.campaign(process)
-            handle(.storeAnswered)
+            handle(.storeAnswered(ago: ports.store.silence))
             return won
         } catch {
             guard error.code != .conditionFailed else { throw error }
@@ -121,7 +121,7 @@ extension Controller {
             handle(.storeFailed(error.message))
             return
         }
-        handle(.storeAnswered)
+        handle(.storeAnswered(ago: ports.store.silence))
         guard term == led else { return }
         guard answer == led else {
             return await stepDown(

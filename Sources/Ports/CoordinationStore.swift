@@ -18,6 +18,9 @@ package protocol CoordinationStore: Sendable {
     ///   or the controller is not in the set.
     func campaign(_ process: ControllerProcess) async throws(PortError) -> Term?
 
+    /// For how long the store has not been heard. While another leads, ``campaign(_:)`` may answer from what it knows.
+    var silence: Duration { get }
+
     /// Gives leadership up.
     func resign(_ process: ControllerProcess, term: Term) async throws(PortError)
 
@@ -96,6 +99,7 @@ package protocol CoordinationStore: Sendable {
 }
 
 extension CoordinationStore {
+    package var silence: Duration { .zero }
     package var upkeep: StoreUpkeep? { nil }
 }
 

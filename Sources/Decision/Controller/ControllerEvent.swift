@@ -31,7 +31,7 @@ extension ControllerMachine {
         /// What stands beside the records of the group.
         case dnsNeighboursSeen(DNSTask, [DNSNeighbour])
         /// The coordination store has answered this process, with any result.
-        case storeAnswered
+        case storeAnswered(ago: Duration)
         /// The coordination store has refused to work, or could not be reached, for this reason.
         case storeFailed(String)
         /// The process is to stop by plan, and gives up its leadership.

@@ -65,7 +65,7 @@ package struct ControllerMachine: Sendable {
         case .agentDisconnected(let agent): watch(.agentDisconnected(agent))
         case .agentSaid(let agent, let region, let message): watch(.agentSaid(agent, region, message))
         case .leaseStoreAnswered(let application, let answer): watch(.leaseStoreAnswered(application, answer))
-        case .storeAnswered: watch(.storeAnswered)
+        case .storeAnswered(let age): watch(.storeAnswered(ago: age))
         case .storeFailed(let reason): watch(.storeFailed(reason))
         case .stopOrdered: watch(.stopOrdered)
         case .left(let isStored): watch(.left(isStored: isStored))

@@ -13,13 +13,13 @@ struct QuorumWatch: Sendable {
     /// Why the store has refused since, by its own words.
     private var failure: String?
 
-    mutating func noteAnswer(at now: Instant) { (storeAnsweredAt, failure) = (now, nil) }
+    mutating func noteAnswer(at instant: Instant) { (storeAnsweredAt, failure) = (instant, nil) }
 
     mutating func noteFailure(_ reason: String) { failure = reason }
 
     /// A restart of the store or a change of the leader is over by then; after that people are paged.
     static let patience = Duration.seconds(30)
-    /// Operators who ask are told sooner. Longer than an answer from the third member of a store after two silent ones.
+    /// Operators who ask are told sooner. Longer than the silence of a leader and of one member of the store, one after the other.
     static let doubt = Duration.seconds(5)
 
     /// Why nothing can be decided at the moment; `nil` while something can, or it is too early to say.

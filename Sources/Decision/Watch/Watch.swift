@@ -15,7 +15,7 @@ struct Watch: Room {
         case agentDisconnected(AgentID)
         case agentSaid(AgentID, RegionID, AgentMessage)
         case leaseStoreAnswered(ApplicationID, LeaseKeeper.Event)
-        case storeAnswered
+        case storeAnswered(ago: Duration)
         case storeFailed(String)
         case stopOrdered
         case left(isStored: Bool)
@@ -85,7 +85,7 @@ struct Watch: Room {
         case .agentDisconnected(let agent): agents.disconnect(agent)
         case .agentSaid(let agent, let region, let message): return hear(message, from: agent, of: region)
         case .leaseStoreAnswered(let application, let answer): inform(keeperOf: application, answer)
-        case .storeAnswered: quorumWatch.noteAnswer(at: now.instant)
+        case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
         case .stopOrdered: beginToStop()
         case .left(let isStored): noteLeft(isStored: isStored)

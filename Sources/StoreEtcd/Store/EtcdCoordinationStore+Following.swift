@@ -125,7 +125,8 @@ extension EtcdCoordinationStore {
     }
 
     private func take(_ events: [WatchResponse.Event]) throws(PortError) {
-        let newest = events.compactMap { $0.kv?.modRevision?.value }.max() ?? 0
+        // A member without a quorum still confirms a new watch.
+        guard let newest = events.compactMap({ $0.kv?.modRevision?.value }).max() else { return }
         try update { image throws(PortError) in
             for event in events {
                 guard let pair = event.kv, case .part(let part) = keys.place(of: pair.key) else { continue }

@@ -18,6 +18,8 @@ package final class EtcdCoordinationStore: CoordinationStore {
     struct Warm {
         var image: StateImage
         var sign: LeaderSign
+        /// When etcd has last answered, or told of a change.
+        var heardAt: Instant
         var session = EtcdSession()
         /// Why nothing more may be written.
         var damage: PortError?
@@ -46,6 +48,9 @@ package final class EtcdCoordinationStore: CoordinationStore {
 
     /// How long a leader may be silent before another takes over: three of its beats.
     package static let defaultLeaderSilence = Duration.milliseconds(1500)
+
+    /// Where a leader may be silent for longer, etcd is asked meanwhile: only so is its own silence told from the leader's.
+    private static let longestUnasked = Duration.seconds(2)
 
     /// A lost race costs one round trip, and each means that another write succeeded: so many in a row are no accident.
     private static let mostTries = 32
@@ -83,9 +88,9 @@ package final class EtcdCoordinationStore: CoordinationStore {
         self.logger = logger
         self.leaderSilence = leaderSilence
         self.bounds = bounds
-        let nothing = StateImage()
+        let (nothing, now) = (StateImage(), time.now.instant)
         feed = BoardFeed(nothing.state.board)
-        warm = Mutex(Warm(image: nothing, sign: LeaderSign(nothing, at: time.now.instant)))
+        warm = Mutex(Warm(image: nothing, sign: LeaderSign(nothing, at: now), heardAt: now))
     }
 
     /// Finds the cluster, or creates it.
@@ -282,6 +287,7 @@ extension EtcdCoordinationStore {
             do throws(PortError) {
                 try change(&warm.image)
                 warm.sign.look(at: warm.image, now)
+                warm.heardAt = max(warm.heardAt, now)
                 feed.tell(warm.image.state.board)
             } catch {
                 warm.damage = error
@@ -311,9 +317,12 @@ extension EtcdCoordinationStore {
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
         let (image, sign) = warm.withLock { ($0.image, $0.sign) }
         guard isAnotherLeading(process, image.state) else { return try await perform(.campaign(process)).answer }
-        guard sign.seen.duration(to: time.now.instant) >= leaderSilence else { return nil }
-        return try await takeOver(process, on: image)
+        if sign.seen.duration(to: time.now.instant) >= leaderSilence { return try await takeOver(process, on: image) }
+        if silence >= Self.longestUnasked { _ = try await readState() }
+        return nil
     }
+
+    package var silence: Duration { warm.withLock { $0.heardAt }.duration(to: time.now.instant) }
 
     package func resign(_ process: ControllerProcess, term: Term) async throws(PortError) {
         _ = try await perform(.resign(process, term: term))

@@ -134,7 +134,7 @@ final class Cluster {
     private func beat() {
         for agent in agents.values.sorted(by: { $0.id < $1.id }) where agent.isUp { tell(agent, .ticked) }
         if isControllerUp {
-            handle(.storeAnswered)
+            handle(.storeAnswered(ago: .zero))
             handle(.ticked)
         }
         after(.milliseconds(100)) { self.beat() }

@@ -114,7 +114,7 @@ private struct Crowd {
     @discardableResult
     mutating func tick() -> ControllerMachine.Outcome {
         now = now + .milliseconds(100)
-        handle(.storeAnswered)
+        handle(.storeAnswered(ago: .zero))
         return handle(.ticked)
     }
 

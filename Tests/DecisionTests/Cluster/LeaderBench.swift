@@ -120,10 +120,13 @@ struct LeaderBench {
         handle(.boardChanged(board))
         let end = now + duration
         while now < end {
-            handle(.storeAnswered)
+            handle(.storeAnswered(ago: .zero))
             run(for: .milliseconds(500))
         }
     }
+
+    /// As the store of a follower does, from what it knows.
+    mutating func answer(ago age: Duration) { handle(.storeAnswered(ago: age)) }
 
     mutating func refuse(because reason: String) { handle(.storeFailed(reason)) }
 

@@ -93,6 +93,14 @@ struct QuorumWatchTests {
         #expect(bench.ask(.agents)?.outcome == .done, "what has nothing to do with leading is told as ever")
     }
 
+    @Test func theSilenceCountsFromWhenTheStoreWasLastHeard() {
+        var bench = bench()
+        bench.run(for: .seconds(4))
+        bench.answer(ago: .seconds(4))
+        bench.run(for: .seconds(1))
+        #expect(bench.ask(.status)?.outcome == .noQuorumOrLeader)
+    }
+
     @Test func aFollowerWithoutItsStoreNamesNoLeader() {
         var bench = bench()
         bench.loseLeadership()

@@ -23,6 +23,26 @@ import TestSupport
         }
     }
 
+    /// A store that does not run knows only what it has read itself.
+    private func deafStore(
+        beside other: EtcdCoordinationStore,
+        _ clock: TestClock,
+        leaderSilence: Duration = EtcdCoordinationStore.defaultLeaderSilence
+    ) async throws -> EtcdCoordinationStore {
+        var settings = try EtcdSettings(endpoints: [EtcdServer.shared.get().endpoint])
+        settings.patience = .seconds(30)
+        return try await EtcdCoordinationStore.opened(
+            settings,
+            cluster: other.keys.cluster,
+            controller: "c2",
+            copy: MemoryJournalCopy(),
+            initialControllers: [],
+            leaderSilence: leaderSilence,
+            time: clock,
+            logger: .silent
+        )
+    }
+
     private func sees(_ store: EtcdCoordinationStore, asMuchAs other: EtcdCoordinationStore) async throws {
         try await eventually("the watch has told of everything") {
             try store.known().complete >= other.known().newest
@@ -40,6 +60,22 @@ import TestSupport
             clock.advance(by: .milliseconds(1))
             #expect(try await second.campaign(two) == 2)
             #expect(try await first.campaign(one) == nil)
+        }
+    }
+
+    @Test func aFollowerTellsHowOldItsAnswerIsAndAsksBeforeItGetsTooOld() async throws {
+        try await withTwo { first, _, _ throws in
+            let one = try await first.register("c1", at: .somewhere).process
+            #expect(try await first.campaign(one) == 1)
+            let clock = TestClock()
+            let deaf = try await deafStore(beside: first, clock, leaderSilence: .seconds(10))
+            let two = try await deaf.register("c2", at: .somewhere).process
+            for silence in [Duration.seconds(1), .zero, .seconds(1), .zero] {
+                clock.advance(by: .seconds(1))
+                #expect(try await deaf.campaign(two) == nil)
+                #expect(deaf.silence == silence)
+            }
+            await deaf.close()
         }
     }
 
@@ -64,21 +100,10 @@ import TestSupport
     /// The challenger has not heard of the beat, and etcd has: the condition on it holds the leadership.
     @Test func aBeatThatTheChallengerHasNotSeenStillKeepsTheLeadership() async throws {
         try await withTwo { first, _, _ throws in
-            var settings = try EtcdSettings(endpoints: [EtcdServer.shared.get().endpoint])
-            settings.patience = .seconds(30)
             let one = try await first.register("c1", at: .somewhere).process
             #expect(try await first.campaign(one) == 1)
             let clock = TestClock()
-            // A store that does not run knows what it read at its start.
-            let deaf = try await EtcdCoordinationStore.opened(
-                settings,
-                cluster: first.keys.cluster,
-                controller: "c2",
-                copy: MemoryJournalCopy(),
-                initialControllers: [],
-                time: clock,
-                logger: .silent
-            )
+            let deaf = try await deafStore(beside: first, clock)
             let two = try await deaf.register("c2", at: .somewhere).process
             #expect(try await first.campaign(one) == 1)
             clock.advance(by: .seconds(10))
