@@ -51,7 +51,7 @@ def main():
     one = commands.add_parser("many", help="the region of many applications dies")
     one.add_argument("--applications", type=int, default=200)
     one.set_defaults(measure=measure_many)
-    one = commands.add_parser("console", help="the same with many agents, and with the console open or not")
+    one = commands.add_parser("console", help="the console with many applications and agents, and failovers with and without it")
     one.add_argument("--applications", type=int, default=200)
     one.add_argument("--agents", type=crowd_size, default=10_000)
     one.set_defaults(measure=measure_console)
@@ -107,17 +107,17 @@ def tell_many(facts):
 
 
 def measure_console(chosen):
-    sizes = ["--applications", chosen.applications, "--agents", chosen.agents]
-    return {"watched": apart(chosen, "watched.py", *sizes, "--watched"), "unwatched": apart(chosen, "watched.py", *sizes)}, tell_console
+    return apart(chosen, "watched.py", "--applications", chosen.applications, "--agents", chosen.agents), tell_console
 
 
 def tell_console(facts):
-    seen = facts["watched"]
-    print(f"\nthe overview has {seen['kb']} KB and is painted after {seen['first_paint_ms']} ms (median; at most "
-          f"{seen['slowest_paint_ms']} ms), of which the console takes {seen['answered_ms']} ms; "
-          f"a page takes the console {seen['processor_ms_a_page']} ms of a processor")
+    print(f"\nthe overview has {facts['kb']} KB and is painted after {facts['first_paint_ms']} ms (median; at most "
+          f"{facts['slowest_paint_ms']} ms), of which the console takes {facts['answered_ms']} ms; "
+          f"a page takes the console {facts['processor_ms_a_page']} ms of a processor")
     for name, words in ("watched", "with seven tabs"), ("unwatched", "without the console"):
-        print(f"{words}, the first application runs elsewhere after {facts[name]['first']} s, the last after {facts[name]['last']} s")
+        low, median, high = facts[name]["quartiles"]
+        print(f"{words}, a failover takes {median} s (median of {facts[name]['moves']}; half of them from {low} to {high} s); "
+              f"{facts[name]['unfinished']} were refused or not done in time")
 
 
 def crowd_size(text):

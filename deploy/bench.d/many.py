@@ -50,7 +50,14 @@ scenarios:
 
 
 def measure(lab: Any, applications: int) -> dict[str, Any]:
-    return lose_their_region(lab, prepare(lab, applications), applications + 1)
+    priorities = prepare(lab, applications)
+    killed = time.time()
+    lab.kill(EAST)
+    ends = lab.wait("all applications to run elsewhere", PATIENCE, lambda: all_moved(lab, killed, applications + 1))
+    moved = [priorities[fields["application"]] for at, kind, fields in lab.journal.events
+             if kind == "failover.epochCommitted" and at > killed and fields["application"] in priorities]
+    return {"applications": len(priorities), "first": round(ends[0] - killed, 1), "last": round(ends[-1] - killed, 1),
+            "too_early": sum(priority >= place + AT_ONCE for place, priority in enumerate(moved))}
 
 
 def prepare(lab: Any, applications: int, every: str = "5s") -> dict[str, int]:
@@ -68,16 +75,6 @@ def prepare(lab: Any, applications: int, every: str = "5s") -> dict[str, int]:
         region.get("verdict") == "healthy" for one in lab.ask("status")["applications"] for region in one["regions"]))
     time.sleep(SETTLING)
     return priorities
-
-
-def lose_their_region(lab: Any, priorities: dict[str, int], moves: int) -> dict[str, Any]:
-    killed = time.time()
-    lab.kill(EAST)
-    ends = lab.wait("all applications to run elsewhere", PATIENCE, lambda: all_moved(lab, killed, moves))
-    moved = [priorities[fields["application"]] for at, kind, fields in lab.journal.events
-             if kind == "failover.epochCommitted" and at > killed and fields["application"] in priorities]
-    return {"applications": len(priorities), "first": round(ends[0] - killed, 1), "last": round(ends[-1] - killed, 1),
-            "too_early": sum(priority >= place + AT_ONCE for place, priority in enumerate(moved))}
 
 
 def begin(lab: Any, name: str, priority: int, every: str) -> None:

@@ -24,7 +24,7 @@ STANDARDS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"]
 
 class Browser:
     def __init__(self, world: Any, has_scripts: bool = True, has_own_share: bool = False) -> None:
-        """With `has_own_share` it is a session, which Linux gives as much of the processors as all other programs together."""
+        """With `has_own_share` it is a session that Linux serves before all other programs, as if it had a desk of its own."""
         options = webdriver.ChromeOptions()
         options.binary_location = "/usr/bin/chromium"
         profile = world.directory / f"browser-{os.urandom(2).hex()}"
@@ -39,6 +39,8 @@ class Browser:
         self.world = world
         service = webdriver.ChromeService("/usr/bin/chromedriver", popen_kw={"start_new_session": has_own_share})
         self.driver = webdriver.Chrome(options, service)
+        if has_own_share and (share := Path(f"/proc/{service.process.pid}/autogroup")).exists():
+            share.write_text("-20")
         self.show(DESK)
 
     def show(self, size: tuple[int, int], theme: str = "light") -> None:
