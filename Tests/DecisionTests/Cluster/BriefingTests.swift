@@ -106,11 +106,13 @@ import Testing
     }
 
     @Test func troubleOfTheTargetIsNamedDuringAMove() {
-        let cluster = Cluster.healthy()
+        var plan = Plan.example()
+        plan.checks[1].isCritical = true
+        let cluster = Cluster.healthy(plan)
         cluster.failTheHookOfAFailover()
-        cluster.kill("b")
+        cluster.unready = ["b"]
         cluster.run(for: .seconds(30))
-        #expect(cluster.briefing?.wrong.contains { $0.hasPrefix("b ") } == true, "\(cluster.briefing?.wrong ?? [])")
+        #expect(cluster.briefing?.wrong.contains("b is degraded") == true, "\(cluster.briefing?.wrong ?? [])")
     }
 
     @Test func noFailoverIsOfferedToARegionThatCannotTakeOver() throws {
