@@ -85,6 +85,8 @@ class Daylight:
         return [word for word in self.words if word not in said]
 
     def look(self) -> bool:
+        # Before `ready` is asked: its yes says nothing about what is told afterwards.
+        is_all_told = not self.untold
         ready = self.company.holdfast("ready --output json", is_noted=False)
         if ready.code == NO_LEADER:
             return False
@@ -98,7 +100,7 @@ class Daylight:
                 self.expect_refusal(named)
                 self.fix(named, text)
                 return False
-        return bool(view["isReady"]) and not obstacles and not self.untold
+        return bool(view["isReady"]) and not obstacles and is_all_told
 
     def expect_refusal(self, habits: list[Habit]) -> None:
         """For when `holdfast ready` has said no because of them."""
