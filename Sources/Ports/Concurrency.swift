@@ -20,22 +20,22 @@ package enum OwnThread {
     /// Returns `false` if the host has no free threads; the work is then not done.
     package static func startAtOnce(_ work: @escaping @Sendable () -> Void) -> Bool {
         let box = Unmanaged.passRetained(Box(work))
-        var thread = pthread_t()
+        var (thread, attributes) = (pthread_t(), pthread_attr_t())
+        pthread_attr_init(&attributes)
+        defer { pthread_attr_destroy(&attributes) }
+        // Never by `pthread_detach` afterwards: in glibc that reads freed memory if the thread ends during the call.
+        pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
         let failure = pthread_create(
             &thread,
-            nil,
+            &attributes,
             { box in
                 box.map { Unmanaged<Box>.fromOpaque($0).takeRetainedValue().work() }
                 return nil
             },
             box.toOpaque()
         )
-        guard failure == 0 else {
-            box.release()
-            return false
-        }
-        pthread_detach(thread)
-        return true
+        if failure != 0 { box.release() }
+        return failure == 0
     }
 
     private final class Box: Sendable {
