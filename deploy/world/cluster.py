@@ -189,6 +189,8 @@ class Cluster:
         return self.units.named(name).program
 
     def check_alive(self):
+        for program in Program.crashed:
+            raise Failure(f"{program.name} has crashed:\n{program.last_words()}")
         for program in Program.running:
             if not program.is_running and not program.may_end:
                 raise Failure(f"{program.name} has ended by itself:\n{program.last_words()}")

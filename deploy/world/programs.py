@@ -1,6 +1,7 @@
 """Programs that are started here, and ended by their pid."""
 
 import os
+import signal
 import subprocess
 from pathlib import Path
 
@@ -11,6 +12,9 @@ DEADLINE = 120
 # How deploy/launch.sh is told that the arguments are right and only programs are missing (--binaries).
 NEEDS_PROGRAMS = 5
 
+# How a program ends that has a fault of its own.
+CRASHES = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGTRAP, signal.SIGFPE)
+
 
 class Failure(Exception):
     """Something that must happen did not; the text is for people."""
@@ -20,6 +24,8 @@ class Program:
     """One running program. The kernel kills it when the thread that started it ends, however that happens."""
 
     running: list["Program"] = []
+    # Even if they were started again.
+    crashed: list["Program"] = []
 
     def __init__(self, command, log, directory, network=None, is_read=False, environment={}):
         """With `is_read` its output is for the one that starts it, who sees when it ends."""
@@ -46,6 +52,8 @@ class Program:
         self.process.wait()
         if self in Program.running:
             Program.running.remove(self)
+            if -self.process.returncode in CRASHES:
+                Program.crashed.append(self)
 
     def stop(self, seconds=DEADLINE):
         """SIGTERM; returns how it ended."""
