@@ -13,7 +13,7 @@ DEADLINE = 120
 NEEDS_PROGRAMS = 5
 
 # How a program ends that has a fault of its own.
-CRASHES = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGTRAP, signal.SIGFPE)
+CRASHES = (signal.SIGSEGV, signal.SIGBUS, signal.SIGILL, signal.SIGTRAP, signal.SIGFPE, signal.SIGABRT)
 
 
 class Failure(Exception):
