@@ -54,11 +54,13 @@ struct ConsoleOrderTests {
 
     @Test func theEndOfAFreezeOfAllShowsWhatItCostsEachApplication() async throws {
         var status = Samples.briefed([Samples.held, Samples.held])
+        status.freeze = FreezeView(by: "bob", reason: "audit", until: nil)
         status.applications[1].application = "blog"
         status.applications[1].briefing?.choices[1].loss = .seconds(90)
         night.status.withLock { [status] in $0 = status }
         let visit = try await Visit(night.controller())
         let page = await visit.get("confirm?order=unfreeze").body
+        #expect(page.contains("bob has frozen all 2 applications") && page.contains("each of them by itself again"))
         #expect(page.matches(of: /(\w+): go on in/).map(\.1) == ["blog", "printapp"])
         #expect(try await visit.form("unfreeze", on: "confirm?order=unfreeze")["seen"] == "1m30s ")
     }

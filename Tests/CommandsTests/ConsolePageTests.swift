@@ -1,5 +1,6 @@
 import Domain
 import OperatorAPI
+import Ports
 import TestSupport
 import Testing
 
@@ -40,6 +41,34 @@ struct ConsolePageTests {
             page.contains("Customers cannot use printapp") && page.contains("<button disabled>")
                 && !page.contains("<button>")
         )
+    }
+
+    /// Time stands still: a page that waited for the answer would never come.
+    @Test(.timeLimit(.minutes(1))) func aSlowControllerHoldsUpNoPage() async throws {
+        let (visit, controller) = try await visitOfSlowController()
+        let answer = OneShot<Void>()
+        controller.delay.withLock { $0 = { await answer.value } }
+        visit.time.advance(by: .seconds(10))
+        let page = await visit.get().body
+        #expect(page.contains("No controller has answered") && page.contains("Customers cannot use printapp"))
+        answer.fulfil(())
+    }
+
+    @Test func afterAPauseThePageWaitsForNewsInsteadOfBeginningWithAnAlarm() async throws {
+        let (visit, _) = try await visitOfSlowController()
+        visit.time.advance(by: .seconds(3600))
+        night.status.withLock { $0 = Samples.briefed([Samples.well]) }
+        let page = await visit.get().body
+        #expect(page.contains("all is well") && !page.contains("No controller has answered"))
+    }
+
+    /// After its first page; each answer takes a second.
+    private func visitOfSlowController() async throws -> (Visit, FakeController) {
+        let controller = night.controller()
+        let visit = try await Visit(controller)
+        controller.delay.withLock { [time = visit.time] in $0 = { time.advance(by: .seconds(1)) } }
+        _ = await visit.get()
+        return (visit, controller)
     }
 
     @Test func aControllerThatIsCutOffIsNotBelievedOverTheOthers() async throws {

@@ -79,8 +79,10 @@ function showAge() {
 async function follow() {
   setInterval(showAge, period / 4)
   document.addEventListener('visibilitychange', showAge)
-  for (;;) {
-    await new Promise(done => setTimeout(done, document.querySelector('main[data-slow]') ? slowPeriod : period))
+  for (let began = performance.now(); ;) {
+    const due = began + (document.querySelector('main[data-slow]') ? slowPeriod : period)
+    await new Promise(done => setTimeout(done, Math.max(due - performance.now(), period / 2)))
+    began = performance.now()
     // The age of the page tells of a failure.
     await refresh().catch(() => {})
     showAge()

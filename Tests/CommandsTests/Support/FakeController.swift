@@ -15,6 +15,8 @@ final class FakeController: OperatorLink {
     private let reply: Reply
     private let received = Mutex<[OperatorCall]>([])
     private let patiences = Mutex<[Duration]>([])
+    /// What happens before each answer.
+    let delay = Mutex<@Sendable () async -> Void>({})
 
     init(_ address: String = "a:7420", isFound: Bool = true, _ reply: @escaping Reply) {
         self.address = address
@@ -32,6 +34,7 @@ final class FakeController: OperatorLink {
 
     func ask(_ body: [UInt8], patience: Duration) async throws(PortError) -> [UInt8] {
         patiences.withLock { $0.append(patience) }
+        await delay.withLock { $0 }()
         do {
             let call = try OperatorJSON.call(from: body)
             received.withLock { $0.append(call) }

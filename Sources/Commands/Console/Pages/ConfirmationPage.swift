@@ -45,7 +45,10 @@ struct ConfirmationPage {
             }
         case .unfreeze(let id, _):
             let freeze = id == nil ? status.freeze : status.applications.first { $0.application == id }?.freeze
-            return freeze.map { ["\($0.by) has frozen it: \($0.reason)"] } ?? []
+            let count = id == nil ? status.applications.count : 1
+            let (what, each) = count > 1 ? ("all \(count) applications", "each of them") : ("it", "it")
+            let then = "Holdfast may then move and repair \(each) by itself again, unless another freeze holds it."
+            return freeze.map { ["\($0.by) has frozen \(what): \($0.reason)", then] } ?? []
         case _: return []
         }
     }

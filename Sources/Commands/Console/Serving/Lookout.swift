@@ -44,6 +44,8 @@ actor Lookout {
     private var waiting: [Int: AsyncStream<Void>.Continuation] = [:]
     private var waits = 0
     private var wantedAt: Instant?
+    /// When it was wanted for the first time, or after a pause.
+    private var resumedAt = Instant.boot
     /// How long the last answer took.
     private var took = Duration.zero
 
@@ -58,12 +60,17 @@ actor Lookout {
     /// - Returns: what is known now.
     func sight(isRenewed: Bool = false) async -> Sight {
         if isRenewed { restsUntil = [:] }
-        wantedAt = now
+        noteWanted()
         let (trusted, before) = (trusted, asking.count)
         ask(trusted.map { [$0.address] } ?? addresses)
-        // While a slow controller thinks, readers take what it has said last.
-        let isWorthIt = isRenewed || present.isStale || took < Self.period / 4
-        if isWorthIt, asking.count > before || !asking.isEmpty && (isRenewed || trusted == nil) { await waitForNews() }
+        // A page that is opened after a pause would begin with an alarm.
+        let isResuming = present.isStale && now - resumedAt < Self.trustedFor
+        // While a slow controller thinks, readers take what it has said last, and are told its age.
+        let isWorthIt = isRenewed || isResuming || took < Self.period / 4
+        if isWorthIt, asking.count > before || !asking.isEmpty && (isRenewed || trusted == nil) {
+            await waitForNews(atMost: isResuming ? Self.trustedFor : Self.period / 2)
+        }
+        if isAskingOthers { await waitForNews(atMost: Self.period / 2) }
         return present
     }
 
@@ -71,9 +78,20 @@ actor Lookout {
     ///
     /// - Parameter isExpected: a browser is about to come.
     func keepUp(isExpected: Bool) {
-        if isExpected { wantedAt = now }
-        guard let wantedAt, now - wantedAt < Self.keptUpFor, asking.isEmpty, trusted == nil else { return }
-        ask(decided.flatMap { failures[$0.address] == nil ? [$0.address] : nil } ?? addresses)
+        if isExpected { noteWanted() }
+        guard let wantedAt, now - wantedAt < Self.keptUpFor, trusted == nil else { return }
+        ask(decided.flatMap { failures[$0.address] == nil && !present.isStale ? [$0.address] : nil } ?? addresses)
+    }
+
+    private func noteWanted() {
+        if wantedAt.map({ now - $0 >= Self.keptUpFor }) ?? true { resumedAt = now }
+        wantedAt = now
+    }
+
+    /// One has just said that nothing can be decided, and the others have yet to say whether that is so.
+    private var isAskingOthers: Bool {
+        guard let trusted, let undecided, !asking.isEmpty else { return false }
+        return undecided.status.undecided != nil && undecided.askedAt > trusted.askedAt
     }
 
     private var trusted: Report? {
@@ -132,13 +150,11 @@ actor Lookout {
         if isGood || asking.isEmpty { for waiter in waiting.values { waiter.finish() } }
     }
 
-    private func waitForNews() async {
+    private func waitForNews(atMost limit: Duration) async {
         let (news, waiter) = AsyncStream<Void>.makeStream()
         waits += 1
         let number = waits
         waiting[number] = waiter
-        // A page that is opened after a pause would begin with an alarm.
-        let limit = present.isStale ? Self.trustedFor : Self.period / 2
         _ = await environment.result(within: limit) { for await _ in news {} }
         waiting.removeValue(forKey: number)?.finish()
     }
