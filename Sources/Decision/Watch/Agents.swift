@@ -166,6 +166,7 @@ extension Watch {
         guard agents[agent]?.region == region else { return [] }
         switch message {
         case .hello(let hello):
+            _ = noteWrittenDatabases(of: agent)
             var isDouble = false
             agents.changeConnection(agent) { isDouble = $0.take(hello, at: member.now.instant) }
             return (isDouble ? [.twoHosts(agent)] : []) + noteWrittenDatabases(of: agent) + [.agentGreeted(agent)]

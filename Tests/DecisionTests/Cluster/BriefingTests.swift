@@ -115,6 +115,41 @@ import Testing
         #expect(cluster.briefing?.wrong.contains("b is degraded") == true, "\(cluster.briefing?.wrong ?? [])")
     }
 
+    @Test func refusedWritesAreDatedOnlyWhereTheControllerSawThemBegin() throws {
+        let cluster = Cluster.healthy(.measured())
+        func database(takesWrites: Bool) {
+            let main = DatabaseDescription(name: "main", application: "app", takesWrites: takesWrites)
+            cluster.introduce("a1") { $0.databases = [main] }
+        }
+        for _ in 1...2 {
+            database(takesWrites: true)
+            cluster.run(for: .seconds(20))
+            let stopped = cluster.wall
+            database(takesWrites: false)
+            cluster.run(for: .seconds(20))
+            database(takesWrites: false)
+            #expect(cluster.briefing?.since == stopped)
+        }
+        cluster.restartController()
+        cluster.run(for: .seconds(30))
+        let briefing = try #require(cluster.briefing)
+        #expect(briefing.service == .notServed && briefing.since == nil && briefing.choices.isEmpty)
+    }
+
+    @Test func aFreezeSaysHowFarItReachesAndHowToAskAboutIt() {
+        var plan = Plan.example()
+        plan.communications.contacts = [Contact(id: "ada", phone: "+1-555-0100")]
+        let cluster = Cluster.healthy(plan)
+        plan.application = "other"
+        plan.dns = []
+        cluster.apply(plan)
+        for (application, what) in [("app", "it"), (nil, "all 2 applications")] as [(ApplicationID?, String)] {
+            _ = cluster.ask(.freeze(application: application, reason: "audit", duration: nil))
+            cluster.run(for: .seconds(1))
+            #expect(cluster.briefing?.did.map(\.text) == ["ada (+1-555-0100) has frozen \(what): audit"])
+        }
+    }
+
     @Test func noFailoverIsOfferedToARegionThatCannotTakeOver() throws {
         let cluster = Cluster.healthy()
         cluster.unready = ["b"]

@@ -76,6 +76,7 @@ import Testing
         #expect(Self.ending(cluster) == nil, "the next leader waits too")
         cluster.run(for: .seconds(60))
         #expect(Self.ending(cluster) == .failed)
+        #expect(cluster.briefing?.choices.isEmpty == true, "no way back is offered")
         let pages = cluster.pages.filter { $0.title == Self.title }
         #expect(
             pages.count == 1 && pages.first?.details.first?.contains("no write works in b") == true,
@@ -84,6 +85,37 @@ import Testing
         cluster.introduce("b1") { $0.databases = [Self.main(true)] }
         cluster.run(for: .seconds(10))
         #expect(cluster.pages.last?.title == "resolved: \(Self.title)", "\(cluster.pages.map(\.title))")
+    }
+
+    @Test func aSpareThatHasTakenOverServesUnderBothNamesAndTheRegionCanBeLeft() throws {
+        let cluster = Self.cluster(target: true)
+        func service(_ first: DatabaseDescription, _ second: DatabaseDescription) -> Briefing.Service? {
+            cluster.introduce("a1") { $0.databases = [first] }
+            cluster.introduce("a2") { $0.databases = [second] }
+            return cluster.briefing?.service
+        }
+        #expect(service(Self.main(true), Self.main(false, "spare")) == .served)
+        #expect(service(Self.main(false), Self.main(false, "spare")) == .notServed)
+        #expect(service(Self.main(false), Self.main(true, "spare")) == .served)
+        #expect(service(Self.main(false, "spare"), Self.main(true)) == .served)
+        _ = try Self.move(cluster)
+        #expect(Self.ending(cluster) == .succeeded)
+    }
+
+    @Test func oneOfTwoDatabasesDoesNotStandInForTheOther() {
+        let cluster = Self.cluster()
+        cluster.introduce("a2") { $0.databases = [Self.main(true, "users")] }
+        cluster.introduce("a1") { $0.databases = [Self.main(false)] }
+        #expect(cluster.briefing?.service == .notServed)
+    }
+
+    @Test func aSpareSaysNothingAboutAPrimaryWhoseAgentIsAway() {
+        let cluster = Self.cluster()
+        cluster.introduce("a1") { $0.databases = [Self.main(true)] }
+        cluster.introduce("a2") { $0.databases = [Self.main(false, "spare")] }
+        cluster.kill(agent: "a1")
+        cluster.run(for: .seconds(20))
+        #expect(cluster.briefing?.service == .unknown)
     }
 
     @Test(arguments: [true, nil])

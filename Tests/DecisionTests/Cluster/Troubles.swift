@@ -79,6 +79,7 @@ struct Trouble: Sendable, CustomTestStringConvertible {
         },
         Trouble(testDescription: "one of two guardians is gone", service: .unknown) { $0.kill(agent: "a1") },
         Trouble(testDescription: "the database takes no writes, and no check sees it", service: .notServed) {
+            $0.introduce("a1") { $0.databases = [.init(name: "main", application: "app", takesWrites: true)] }
             $0.introduce("a1") {
                 $0.databases = [
                     DatabaseDescription(

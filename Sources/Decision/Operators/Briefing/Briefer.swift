@@ -255,14 +255,20 @@ struct Briefer {
             return briefing
         }
         let ofAgent = renewal ?? startOfAgent
-        var briefing = make(
-            .action,
-            ofAgent == nil
-                ? "something needs a repair" : "a host in \(active) may refuse writes, since its agent is away",
-            next: ofAgent ?? firstIncident ?? .agents
-        )
+        let isDatabase = ofAgent == nil && watch.refusalOfDatabases(to: application, in: active) != nil
+        let summary =
+            ofAgent != nil
+            ? "a host in \(active) may refuse writes, since its agent is away"
+            : isDatabase ? "its database in \(active) takes no writes" : "something needs a repair"
+        let next = ofAgent ?? firstIncident ?? .agents
+        var briefing = make(.action, summary, next: next)
         briefing.wrong += incidentLines
         briefing.waitsFor = "a repair: nothing happens by itself, since \(active) counts as healthy"
+        // Not back from a move that has promoted nothing. And the database may just be starting: it must be fenced, and people look first.
+        if isDatabase, watch.writesStopped(of: state) != nil, state.plan.fencing == .lease {
+            offerFailover(in: &briefing, isHeld: false)
+            briefing.next = next
+        }
         return briefing
     }
 
@@ -329,6 +335,7 @@ struct Briefer {
     private var troubledSince: Timestamp? {
         let run = cluster.openRecovery(of: application)?.state
         return state.lossSince ?? run?.header.incident.flatMap { cluster.incidents[$0]?.openedAt } ?? run?.startedAt
+            ?? watch.writesStopped(of: state)
     }
 
     /// What fits on a telephone.

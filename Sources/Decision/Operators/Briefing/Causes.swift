@@ -100,10 +100,19 @@ extension Briefer {
     // MARK: What was done
 
     var deeds: [Briefing.Deed] {
-        let freeze = cluster.freeze(of: application, at: now.wall).map {
-            Briefing.Deed(at: $0.since, "\($0.by) has frozen it: \($0.reason)")
-        }
+        let freeze = cluster.freeze(of: application, at: now.wall).map(deed)
         return (deedsOfRunbook + [freeze].compactMap(\.self)).sorted { $0.at < $1.at }
+    }
+
+    /// People ask the colleague before they end it.
+    private func deed(_ freeze: Freeze) -> Briefing.Deed {
+        let count = freeze == cluster.freeze ? cluster.applications.count : 1
+        let contact = state.plan.communications.contacts.first { $0.id.rawValue == freeze.by.rawValue }
+        let reach = (contact?.phone ?? contact?.email).map { " (\($0))" } ?? ""
+        return Briefing.Deed(
+            at: freeze.since,
+            "\(freeze.by)\(reach) has frozen \(count > 1 ? "all \(count) applications" : "it"): \(freeze.reason)"
+        )
     }
 
     /// Whether people may not know yet where it runs.
