@@ -85,6 +85,13 @@ package struct ReplicationSource: Sendable {
         throw failure
     }
 
+    /// Logs in as a standby would, with the files that this process can read.
+    ///
+    /// - Throws: why that fails.
+    package static func logIn(at place: ConnectionString, within limit: Duration) throws(PostgresFailure) {
+        _ = try PostgresConnection(place.text, until: .now + limit, replicates: true)
+    }
+
     /// The functions that `pg_rewind` and a rejoin call there, and that the role of this connection string may not. It may be a standby
     /// now: rights are the same on both.
     ///

@@ -23,23 +23,53 @@ import Testing
         #expect(await eventually { await defects().isEmpty })
     }
 
+    private static func defects(of server: PostgresServer, data: String, source: String?, in scratch: Scratch)
+        async throws -> [HookName: String]
+    {
+        try scratch.write("dsn", server.place())
+        if let source { try scratch.write("source", source) }
+        let definition = ServerDefinition(
+            application: "shop",
+            data: ConfiguredPath(data),
+            programs: ConfiguredPath(try #require(PostgresServer.programs)),
+            stop: ConfiguredCommand(["true"]),
+            start: ConfiguredCommand(["true"]),
+            sourceFile: ConfiguredPath(scratch.file(source == nil ? "nowhere" : "source"))
+        )
+        let database = DatabaseDefinition(dsnFile: ConfiguredPath(scratch.file("dsn")), server: definition)
+        return await OwnHooks.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
+    }
+
+    @Test func aPassfileThatOnlyTheAgentCanReadHidesNothing() async throws {
+        let scratch = try Scratch()
+        let (server, other) = (try PostgresServer(), try PostgresServer())
+        try other.execute("CREATE ROLE copier LOGIN REPLICATION PASSWORD 'secret'")
+        let rules = "host all,replication copier 127.0.0.1/32 scram-sha-256\nhost all all 127.0.0.1/32 trust\n"
+        try rules.write(toFile: "\(other.directory)/pg_hba.conf", atomically: false, encoding: .utf8)
+        try other.execute("SELECT pg_reload_conf()")
+        let file = scratch.file("passwords")
+        func defect(with line: String) async throws -> String? {
+            try Program("sh", "-c", "umask 077; echo '\(line)' >\(file)").expectSuccess()
+            let source = "\(other.place(user: "copier")) passfile=\(file)"
+            return try await Self.defects(of: server, data: server.directory, source: source, in: scratch)[
+                "postgres.rejoin.main"
+            ]
+        }
+        #expect(
+            await eventually { (try? await defect(with: "*:*:*:*:old"))?.contains("authentication failed") == true }
+        )
+        #expect(try await defect(with: "")?.contains("no password supplied") == true)
+        let grant = try #require(try await defect(with: "*:*:*:*:secret")?.firstMatch(of: /GRANT .* TO/)?.0)
+        try other.execute("\(grant) copier")
+        #expect(try await defect(with: "*:*:*:*:secret") == nil)
+    }
+
     /// Otherwise customers would be cut off before anyone hears of it.
     @Test func aWrongDirectoryAndARefusedLoginAreKnownBeforeTheMove() async throws {
         let scratch = try Scratch()
         let (server, other) = (try PostgresServer(), try PostgresServer())
-        try scratch.write("dsn", server.place())
         func defects(data: String, source: String?) async throws -> [HookName: String] {
-            if let source { try scratch.write("source", source) }
-            let definition = ServerDefinition(
-                application: "shop",
-                data: ConfiguredPath(data),
-                programs: ConfiguredPath(try #require(PostgresServer.programs)),
-                stop: ConfiguredCommand(["true"]),
-                start: ConfiguredCommand(["true"]),
-                sourceFile: ConfiguredPath(scratch.file(source == nil ? "nowhere" : "source"))
-            )
-            let database = DatabaseDefinition(dsnFile: ConfiguredPath(scratch.file("dsn")), server: definition)
-            return await OwnHooks.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
+            try await Self.defects(of: server, data: data, source: source, in: scratch)
         }
         #expect(try await defects(data: server.directory, source: other.place()).isEmpty)
         let misplaced = try await defects(data: "\(server.directory)/mian", source: other.place())

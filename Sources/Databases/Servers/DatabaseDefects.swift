@@ -93,12 +93,20 @@ extension ServerDefinition {
         guard !isSame else { return .mistake("\(key) leads to this server itself, and must lead to the other one") }
         let files = ServerFiles(self, within: .seconds(30)) { _ in }
         guard let refusal = await files.refusal(by: others) else { return await Self.missingRights(at: others, key) }
+        func shutOut(_ words: some StringProtocol) -> SourceTrouble {
+            .mistake("\(key): the other server does not let this one in: \(words)\(others.noteOnAddress)")
+        }
         // It may have been asked twice, with encryption and without.
         if let words = refusal.firstMatch(of: /FATAL: +(.*?)(?: connection to server |$)/)?.1 {
-            // The server's owner could not read certificates, which a rejoin hands on.
-            let isUnencrypted = !others.files.isEmpty && words.contains("no encryption")
-            guard !words.contains("the database system is"), !isUnencrypted else { return nil }
-            return .mistake("\(key): the other server does not let this one in: \(words)\(others.noteOnAddress)")
+            guard !words.contains("the database system is") else { return nil }
+            guard !others.files.isEmpty, words.contains("no encryption") else { return shutOut(words) }
+        }
+        // The server's owner may be unable to read a passfile or certificates. A rejoin hands them on, so the agent's own log-in counts.
+        if others.password == nil || !others.files.isEmpty {
+            guard let failure = await Self.failure(toLogInAt: others) else {
+                return await Self.missingRights(at: others, key)
+            }
+            if case .refused(let state) = failure.kind, state.hasPrefix("28") { return shutOut(failure.message) }
         }
         // The C library's words for a name without an address; psql passes on no code.
         let isUnknown = ["Name or service not known", "No address associated with hostname"].contains {
@@ -109,6 +117,15 @@ extension ServerDefinition {
         let mayBeFence = !refusal.contains("could not translate host name")
         let note = mayBeFence ? "; this is normal while the other host's fence is closed" : ""
         return .silence("\(key): \(refusal)\(others.noteOnAddress)\(note)")
+    }
+
+    private static func failure(toLogInAt others: ConnectionString) async -> PostgresFailure? {
+        await OwnThread.run { () -> PostgresFailure? in
+            do throws(PostgresFailure) { try ReplicationSource.logIn(at: others, within: .seconds(5)) } catch {
+                return error
+            }
+            return nil
+        }
     }
 
     /// Replication needs none of them, so they are missed only in a rejoin.
