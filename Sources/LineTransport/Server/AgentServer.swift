@@ -25,6 +25,9 @@ package final class AgentServer: AgentGateway {
         events = AsyncStream(unfolding: { await inbox.next() })
     }
 
+    /// Not those that the process shares: behind thousands of reports, its requests to DNS, the store and pagers would time out.
+    package static let ownLoops = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
+
     /// Starts to listen.
     ///
     /// - Throws: ``PortError/Code/unavailable`` when it cannot listen on the address.
@@ -33,7 +36,7 @@ package final class AgentServer: AgentGateway {
         tls: ReloadableTLS,
         clock: any TimeSource,
         logger: Logger,
-        on group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton
+        on group: any EventLoopGroup = ownLoops
     ) async throws(PortError) -> AgentServer {
         let hub = GatewayHub(configuration)
         let parts = ServerParts(
