@@ -120,9 +120,10 @@ def fail_over(lab: Any, application: str) -> float:
     ordered = time.time()
     if lab.order("failover", application, "--no-follow").code != DONE:
         return LONGEST_MOVE
-    while time.time() < ordered + LONGEST_MOVE:
+    # The journal has the time, and its reader may be late.
+    while time.time() < ordered + 3 * LONGEST_MOVE:
         if end := lab.journal.first("execution.ended", ordered, lambda fields: is_success(fields, application)):
-            return float(end[0] - ordered)
+            return min(float(end[0] - ordered), LONGEST_MOVE)
         time.sleep(0.2)
     return LONGEST_MOVE
 
