@@ -21,10 +21,6 @@ struct QuorumWatch: Sendable {
     static let patience = Duration.seconds(30)
     /// Operators who ask are told sooner. Longer than the silence of a leader and of one member of the store, one after the other.
     static let doubt = Duration.seconds(5)
-    /// And sooner still if a request has failed. Longer than an election among the members of the store.
-    private static let doubtAfterFailure = Duration.milliseconds(3500)
-
-    fileprivate var presentDoubt: Duration { failure == nil ? Self.doubt : Self.doubtAfterFailure }
 
     /// Why nothing can be decided at the moment; `nil` while something can, or it is too early to say.
     fileprivate func reason(at now: Instant, startedAt: Instant) -> String? {
@@ -90,7 +86,7 @@ extension Watch {
 
     /// A controller without a vote asks the store for nothing, so it cannot tell.
     func isStoreSilent(at now: Moment) -> Bool {
-        board.controllerSet.includes(settings.id) && silence(at: now) >= quorumWatch.presentDoubt
+        board.controllerSet.includes(settings.id) && silence(at: now) >= QuorumWatch.doubt
     }
 
     private func silence(at now: Moment) -> Duration {

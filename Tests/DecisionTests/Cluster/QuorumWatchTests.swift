@@ -93,18 +93,6 @@ struct QuorumWatchTests {
         #expect(bench.ask(.agents)?.outcome == .done, "what has nothing to do with leading is told as ever")
     }
 
-    @Test func aStoreThatRefusesIsSaidSoonerButNotDuringItsElection() {
-        var bench = bench()
-        bench.refuse(because: "etcd has no quorum")
-        bench.run(for: .milliseconds(2500))
-        #expect(bench.ask(.status)?.outcome == .done)
-        bench.run(for: .seconds(1))
-        #expect(bench.ask(.status)?.message.contains("etcd has no quorum") == true)
-        bench.answer(for: .seconds(1), leader: "c1")
-        bench.run(for: .seconds(4))
-        #expect(bench.ask(.status)?.outcome == .done, "a failure that is over does not count")
-    }
-
     @Test func theSilenceCountsFromWhenTheStoreWasLastHeard() {
         var bench = bench()
         bench.run(for: .seconds(4))
