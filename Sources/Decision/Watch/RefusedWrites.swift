@@ -7,7 +7,7 @@ struct WrittenDatabases: Sendable {
     /// The last epoch in which writes were seen to work, and when they stopped.
     private var writes: [ApplicationID: (epoch: Epoch, stoppedAt: Timestamp?)] = [:]
 
-    /// - Parameter writers: all that take writes in the active region now.
+    /// With all that take writes in the active region now.
     fileprivate mutating func note(writers: Set<DatabaseName>, of application: ApplicationID) {
         var known = names[application, default: []]
         for name in writers.sorted() where !known.contains(where: { $0.contains(name) }) {
