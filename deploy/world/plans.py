@@ -1,5 +1,7 @@
 """Changes of the print shop's plan, as text: what is changed must stand there exactly once."""
 
+import re
+
 from world.programs import Failure
 
 DNS_STEP = """      - id: dns
@@ -11,6 +13,12 @@ def changed(text, old, new):
     if text.count(old) != 1:
         raise Failure(f"the plan has {text.count(old)} times, not once: {old}")
     return text.replace(old, new)
+
+
+def checks_of(text: str) -> set[str]:
+    """The names of its checks."""
+    part = re.search(r"^checks:\n((?:[ #].*\n|\n)*)", text, re.MULTILINE)
+    return set(re.findall(r"^  ([\w-]+):", part[1] if part else "", re.MULTILINE))
 
 
 HOOK_STEP = """      - id: {hook}

@@ -8,7 +8,7 @@ from world import nameserver, network
 from world.answer import DONE, Answer, expect
 from world.cluster import PLAN, Cluster
 from world.network import inside, use_own_name_server
-from world.plans import changed
+from world.plans import changed, checks_of
 from world.programs import DEADLINE, Failure, Program, run
 from world.regions import (
     AGENTS,
@@ -88,6 +88,14 @@ class World:
         self.start_cluster(hooks)
         self.apply_plan(plan)
         self.watch_until_ready()
+        # Checks begin a little apart from each other.
+        self.wait_for("every check to have a result", lambda: checks_of(plan) <= self.checks_with_a_result(EAST))
+
+    def checks_with_a_result(self, region: Region) -> set[str]:
+        """Those that all of its agents report."""
+        agents = [one for one in self.ask("agents") if one["agent"] in region.agents]
+        names = [{check["check"] for check in one["checks"]} for one in agents]
+        return set.intersection(*names) if names else set()
 
     def watch_until_ready(self):
         """Until the other region is ready to take over, but for hooks that a story has spoilt."""
