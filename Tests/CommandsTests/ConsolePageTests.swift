@@ -12,7 +12,7 @@ struct ConsolePageTests {
 
     private static var withoutQuorum: StatusView {
         var status = Night.asking(loss: nil)
-        status.undecided = UndecidedView(since: Samples.now, reason: "etcd has no leader")
+        status.undecided = UndecidedView(since: status.at + .seconds(-5), reason: "etcd has no leader")
         return status
     }
 
@@ -117,11 +117,46 @@ struct ConsolePageTests {
         #expect(await visit.get().body.contains("No decisions are possible"))
     }
 
-    @Test func aLostQuorumIsSaidAtOnceAndOverWhenItIsBack() async throws {
+    @Test func aSilentStoreIsNoAlarmUntilItLasts() async throws {
+        let visit = try await Visit(night.controller())
+        _ = await visit.get()
+        night.loseStore(for: .seconds(3))
+        visit.time.advance(by: .seconds(5))
+        #expect(await visit.get("alarm").body.allSatisfy(\.isWhitespace))
+        night.loseStore(for: .seconds(4))
+        visit.time.advance(by: .milliseconds(950))
+        for page in ["alarm", ""] {
+            let text = await visit.get(page).body
+            #expect(text.contains("No decisions are possible since") && text.contains("store does not answer"))
+        }
+    }
+
+    @Test func whenItsControllerLosesTheStoreTheConsoleGoesOnWithAnother() async throws {
+        let other = Night()
+        other.status.withLock { $0 = nil }
+        let visit = try await Visit(night.controller(), other.controller("b:7420"))
+        _ = await visit.get()
+        night.loseStore(for: .seconds(2))
+        other.status.withLock { $0 = Samples.briefed([Samples.well]) }
+        visit.time.advance(by: .seconds(2))
+        let isWell = await eventually {
+            _ = await visit.console.lookout.sight(isRenewed: true)
+            return await visit.get().body.contains("all is well")
+        }
+        #expect(isWell)
+    }
+
+    @Test func aControllerThatIsOnlyFarAwayIsAskedEachSecond() async throws {
+        let (visit, controller) = try await visitOfSlowController()
+        _ = await visit.get()
+        #expect(await eventually { controller.asked.count == 2 })
+    }
+
+    @Test func aLostQuorumIsSaidAndOverWhenItIsBack() async throws {
         let visit = try await Visit(night.controller())
         _ = await visit.get()
         night.status.withLock { $0 = Self.withoutQuorum }
-        visit.time.advance(by: .seconds(1))
+        visit.time.advance(by: .milliseconds(1500))
         let page = await visit.get().body
         #expect(page.contains("No decisions are possible") && page.contains("etcd has no leader"))
         #expect(!page.contains("<button>"))

@@ -9,6 +9,7 @@ const armedAfter = 700
 
 let newsAt = Date.now()
 let isLeaving = false
+let isAlarmed = false
 
 function patch(old, fresh) {
   if (old.nodeType !== Node.ELEMENT_NODE) {
@@ -41,15 +42,24 @@ function patchChildren(old, fresh) {
 function arm(part) {
   for (const button of part.querySelectorAll?.('button:enabled') ?? []) {
     button.disabled = true
-    setTimeout(() => { button.disabled = false }, armedAfter)
+    setTimeout(() => { button.disabled = isAlarmed && button.matches('form[method=post] button') }, armedAfter)
   }
+}
+
+async function load(place) {
+  const answer = await fetch(place, { signal: AbortSignal.timeout(staleAfter) })
+  return [answer, new DOMParser().parseFromString(await answer.text(), 'text/html')]
 }
 
 async function refresh() {
   const began = Date.now()
-  const answer = await fetch(location.href, { signal: AbortSignal.timeout(staleAfter) })
-  const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
+  const [answer, page] = await load(location.href)
   if (isLeaving) return
+  // A page that was on its way when the alarm came would take it back.
+  if (isAlarmed && !page.querySelector('#alone, #stale')) {
+    newsAt = began
+    return
+  }
   // Without its facts a page still says on top why it has none.
   for (const id of answer.ok ? ['top', 'main'] : ['alarm']) {
     const fresh = page.getElementById(id)
@@ -59,6 +69,23 @@ async function refresh() {
   if (!answer.ok) switchOff()
   document.title = page.title
   newsAt = began
+}
+
+// A page can take seconds, most of all when controllers are in trouble. The alarm does not wait for it.
+async function listen(place) {
+  for (;;) {
+    await pause(period / 2)
+    const [, page] = document.hidden ? [] : await load(place).catch(() => [])
+    const alarm = page?.getElementById('alarm')
+    isAlarmed = Boolean(alarm)
+    if (!isAlarmed || isLeaving) continue
+    patch(document.getElementById('alarm'), alarm)
+    switchOff()
+  }
+}
+
+function pause(time) {
+  return new Promise(done => setTimeout(done, time))
 }
 
 function switchOff() {
@@ -79,9 +106,10 @@ function showAge() {
 async function follow() {
   setInterval(showAge, period / 4)
   document.addEventListener('visibilitychange', showAge)
+  listen(document.getElementById('gone').dataset.alarm)
   for (let began = performance.now(); ;) {
     const due = began + (document.querySelector('main[data-slow]') ? slowPeriod : period)
-    await new Promise(done => setTimeout(done, Math.max(due - performance.now(), period / 2)))
+    await pause(Math.max(due - performance.now(), period / 2))
     began = performance.now()
     // The age of the page tells of a failure.
     await refresh().catch(() => {})

@@ -78,6 +78,7 @@ extension Operators {
             leaderSince: leader.flatMap { _ in cluster.leaderElectedAt },
             controllers: board.controllerSet.everyone.map { controllerView($0, leader: leader, at: now) },
             undecided: watch.undecided(at: now),
+            storeSilentSince: watch.storeSilentSince(at: now),
             waitsFor: watch.missingToBeReady(at: now),
             at: now.wall,
             freeze: cluster.freeze?.view(at: now.wall),

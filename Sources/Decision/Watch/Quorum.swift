@@ -21,6 +21,8 @@ struct QuorumWatch: Sendable {
     static let patience = Duration.seconds(30)
     /// Operators who ask are told sooner. Longer than the silence of a leader and of one member of the store, one after the other.
     static let doubt = Duration.seconds(5)
+    /// From then on the status names the silence, so that a console can ask the others in time. Nothing is decided by it.
+    static let notice = Duration.seconds(2)
 
     /// Why nothing can be decided at the moment; `nil` while something can, or it is too early to say.
     fileprivate func reason(at now: Instant, startedAt: Instant) -> String? {
@@ -75,6 +77,12 @@ extension Watch {
             lastLeader: board.leader,
             lastLeaderHeardAt: board.leader.map { _ in answered }
         )
+    }
+
+    func storeSilentSince(at now: Moment) -> Timestamp? {
+        let silence = silence(at: now)
+        guard board.controllerSet.includes(settings.id), silence >= QuorumWatch.notice else { return nil }
+        return now.wall + (.zero - silence)
     }
 
     /// The answer to an operator's order while no leader is known.

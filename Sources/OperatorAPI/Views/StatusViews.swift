@@ -12,6 +12,8 @@ package struct StatusView: Hashable, Codable, Sendable {
     package var controllers: [ControllerView]
     /// Why nothing can be decided, as the controller that answers sees it; `nil` while something can.
     package var undecided: UndecidedView?
+    /// When the coordination store last answered that controller, if that is 2 s ago or more. An election can take that long.
+    package var storeSilentSince: Timestamp?
     /// The reasons why the answering controller is not ready for a restart of the next one; empty when it is ready.
     package var waitsFor: [String]
     package var at: Timestamp
@@ -30,6 +32,7 @@ package struct StatusView: Hashable, Codable, Sendable {
         leaderSince: Timestamp? = nil,
         controllers: [ControllerView] = [],
         undecided: UndecidedView? = nil,
+        storeSilentSince: Timestamp? = nil,
         waitsFor: [String] = [],
         at time: Timestamp,
         freeze: FreezeView?,
@@ -45,6 +48,7 @@ package struct StatusView: Hashable, Codable, Sendable {
         self.leaderSince = leaderSince
         self.controllers = controllers
         self.undecided = undecided
+        self.storeSilentSince = storeSilentSince
         self.waitsFor = waitsFor
         at = time
         self.freeze = freeze

@@ -91,6 +91,13 @@ final class Night: Sendable {
         }
     }
 
+    func loseStore(for silence: Duration) {
+        status.withLock { status in
+            let since = status.map { $0.at + (.zero - silence) }
+            status?.storeSilentSince = since
+        }
+    }
+
     static func asking(loss: Duration?) -> StatusView {
         let next = Briefing.Next("to say yes", "holdfast approve Q-7")
         var briefing = Briefing(.notServed, .action, headline: "Customers cannot use printapp", next: next)

@@ -93,6 +93,17 @@ struct QuorumWatchTests {
         #expect(bench.ask(.agents)?.outcome == .done, "what has nothing to do with leading is told as ever")
     }
 
+    @Test func theStatusNamesASilenceBeforeAnythingFollowsFromIt() throws {
+        var bench = bench()
+        bench.answer(ago: .seconds(0))
+        bench.run(for: .seconds(1))
+        guard case .status(let early)? = bench.ask(.status)?.body else { throw Failure() }
+        bench.run(for: .seconds(2))
+        guard case .status(let view)? = bench.ask(.status)?.body else { throw Failure() }
+        #expect(early.storeSilentSince == nil && view.storeSilentSince == view.at + .seconds(-3))
+        #expect(view.undecided == nil && view.leader == "c1")
+    }
+
     @Test func theSilenceCountsFromWhenTheStoreWasLastHeard() {
         var bench = bench()
         bench.run(for: .seconds(4))

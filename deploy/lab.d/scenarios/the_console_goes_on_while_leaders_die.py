@@ -32,10 +32,13 @@ def run(lab):
 def the_leader_dies_over_a_half_written_note(lab, browser):
     browser.write(HALF)
     leader = lab.leader
+    collect_alarms(browser)
     lab.cluster.kill_controller(leader)
     died = time.time()
     lab.wait_for_leader(besides=leader)
+    election = time.time() - died
     wait_until_fresh(browser, besides=leader)
+    expect_no_alarm(browser, election)
     print(f"fresh, with a new leader, {time.time() - died:.1f} s after the kill")
     browser.keys(REST)
     browser.press("Add the note")
@@ -60,8 +63,7 @@ def the_pages_own_controller_hangs(lab, browser):
 
 def ten_elections_are_no_alarm(lab, browser):
     wait_until_fresh(browser)
-    browser.script("""window.alarms = new Set()
-        setInterval(() => document.querySelectorAll('.alarm:not([hidden])').forEach(one => alarms.add(one.innerText)), 100)""")
+    collect_alarms(browser)
     longest = 0.0
     for _ in range(10):
         leader, began = lab.wait_for_leader(), time.time()
@@ -70,10 +72,7 @@ def ten_elections_are_no_alarm(lab, browser):
         longest = max(longest, time.time() - began)
         lab.cluster.start_controller(leader)
         lab.wait_until_connected()
-    alarms = browser.script("return [...alarms]")
-    print(f"the longest of ten elections took {longest:.1f} s; alarms: {alarms or 'none'}")
-    # On a busy machine an election can last so long that the alarm is right.
-    expect(not alarms or longest > 2, f"no alarm was shown: {alarms}")
+    expect_no_alarm(browser, longest)
 
 
 def a_lost_quorum_is_said_and_over_when_it_is_back(lab, browser):
@@ -101,6 +100,18 @@ def without_controllers_the_page_says_its_age(lab, browser):
     for seat in lab.cluster.seats:
         lab.cluster.start_controller(seat.id)
     wait_until_fresh(browser)
+
+
+def collect_alarms(browser):
+    browser.script("""window.alarms = new Set()
+        setInterval(() => document.querySelectorAll('.alarm:not([hidden])').forEach(one => alarms.add(one.innerText)), 100)""")
+
+
+def expect_no_alarm(browser, election):
+    alarms = browser.script("return [...alarms]")
+    print(f"the longest election took {election:.1f} s; alarms: {alarms or 'none'}")
+    # On a busy machine an election can last so long that the alarm is right.
+    expect(not alarms or election > 2, f"no alarm was shown: {alarms}")
 
 
 def source(browser):

@@ -24,7 +24,8 @@ struct Page {
 
     func reply(_ status: Int, _ view: Viewpoint) -> PageReply {
         let gone: HTML = """
-            <p id="gone" class="alarm" role="alert" hidden><b>No news for <span class="age" aria-hidden="true"></span>.</b> \
+            <p id="gone" class="alarm" role="alert" data-alarm="\(text: view.places.place(["alarm"]))" hidden>\
+            <b>No news for <span class="age" aria-hidden="true"></span>.</b> \
             This is how it was at <time></time>. Nothing can be ordered here until <code>holdfast console</code> answers again: \
             does it still run, and do the controllers?</p>
             """
@@ -97,11 +98,11 @@ struct Page {
                 run <code>systemctl start holdfast-controller</code> on their hosts.\(Self.why(sight.failures))</div>
                 """
         }
-        let since = status.undecided.map { " since \(view.times.clock($0.since))" } ?? ""
+        let since = status.trouble.map { " since \(view.times.clock($0.since))" } ?? ""
         return """
             <div class="alarm" id="alone"><b>No decisions are possible\(text: since).</b> \
             Nothing moves, and nothing can be ordered, until most controllers and their store answer. To see which are there: \
-            <code>holdfast controllers</code>\(Self.why([status.undecided?.reason ?? "no controller leads"]))</div>
+            <code>holdfast controllers</code>\(Self.why([status.trouble?.reason ?? "no controller leads"]))</div>
             """
     }
 

@@ -43,6 +43,9 @@ final class Console: Sendable {
             return await order(request.fields, view)
         }
         view.sight = await lookout.sight()
+        if path == ["alarm"] {
+            return view.sight.takesOrders ? .text(200, "") : Page(title: "", main: "").reply(200, view)
+        }
         if let key = request.fields["said"] { view.press = await desk.press(key) }
         return await show(path, request.fields, view)
     }

@@ -19,7 +19,18 @@ struct Sight: Sendable {
 }
 
 extension StatusView {
-    fileprivate var canDecide: Bool { undecided == nil && leader != nil }
+    /// Why nothing can be decided, unless it is only that no controller leads.
+    var trouble: UndecidedView? {
+        undecided ?? storeSilentSince.map { UndecidedView(since: $0, reason: "the coordination store does not answer") }
+    }
+
+    fileprivate var canDecide: Bool { trouble == nil && leader != nil }
+
+    /// Whether a controller needs long to make it. If a small one is slow to come, the controller is only far away.
+    fileprivate var isLarge: Bool {
+        let agents = applications.map { $0.regions.map(\.agentsExpected).reduce(0, +) }
+        return applications.count > 20 || agents.contains { $0 > 1000 }
+    }
 }
 
 /// Asks for the status once a second for all pages together, and only while one is open or may be opened.
@@ -30,13 +41,26 @@ actor Lookout {
         var status: StatusView
         var askedAt: Instant
         var address: String
+        /// How long the answer took.
+        var took: Duration
+
+        /// How long its controller is left alone. One that had to work has better things to do: for as long again, and longer while
+        /// pages do not get stale by it.
+        var rest: Duration {
+            guard status.isLarge else { return .zero }
+            return max(min(took, Sight.staleAfter), min(took * 5, Sight.staleAfter - Lookout.period - took * 3))
+        }
+
+        /// Its age by when its controller has answered once more, and the others after it.
+        var round: Duration { max(Lookout.period, took + rest) + took * 2 + Lookout.period / 2 }
     }
 
     private let cluster: Cluster
     private let environment: CommandEnvironment
-    /// The newest of a controller that can decide, and of one that cannot.
+    /// The newest of a controller that can decide.
     private var decided: Report?
-    private var undecided: Report?
+    /// Of those that have said since that they cannot, by their addresses.
+    private var undecided: [String: Report] = [:]
     /// Before when a controller is not asked again.
     private var restsUntil: [String: Instant] = [:]
     private var failures: [String: String] = [:]
@@ -46,8 +70,6 @@ actor Lookout {
     private var wantedAt: Instant?
     /// When it was wanted for the first time, or after a pause.
     private var resumedAt = Instant.boot
-    /// How long the last answer took.
-    private var took = Duration.zero
 
     init(_ cluster: Cluster, in environment: CommandEnvironment) {
         self.cluster = cluster
@@ -61,17 +83,20 @@ actor Lookout {
     func sight(isRenewed: Bool = false) async -> Sight {
         if isRenewed { restsUntil = [:] }
         noteWanted()
-        let (trusted, before) = (trusted, asking.count)
+        let before = asking
         ask(trusted.map { [$0.address] } ?? addresses)
-        // A page that is opened after a pause would begin with an alarm.
-        let isResuming = present.isStale && now - resumedAt < Self.trustedFor
-        // While a slow controller thinks, readers take what it has said last, and are told its age.
-        let isWorthIt = isRenewed || isResuming || took < Self.period / 4
-        if isWorthIt, asking.count > before || !asking.isEmpty && (isRenewed || trusted == nil) {
-            await waitForNews(atMost: isResuming ? Self.trustedFor : Self.period / 2)
-        }
-        if isAskingOthers { await waitForNews(atMost: Self.period / 2) }
+        if let limit = wait(isRenewed: isRenewed, hasAsked: asking != before) { await waitForNews(atMost: limit) }
         return present
+    }
+
+    /// How long a page waits for answers that are on their way; `nil` for not at all.
+    private func wait(isRenewed: Bool, hasAsked: Bool) -> Duration? {
+        guard !asking.isEmpty else { return nil }
+        // A page that is opened after a pause would begin with an alarm.
+        if present.isStale, now - resumedAt < Self.trustedFor { return Self.trustedFor }
+        // While a slow controller thinks, readers take what it has said last, and are told its age.
+        let isQuick = newest?.took ?? .zero < Self.period / 4
+        return isRenewed || isQuick && (hasAsked || trusted == nil) ? Self.period / 2 : nil
     }
 
     /// Between pages, and before the first: a large cluster takes a second to answer, and a page should not wait for that.
@@ -88,12 +113,6 @@ actor Lookout {
         wantedAt = now
     }
 
-    /// One has just said that nothing can be decided, and the others have yet to say whether that is so.
-    private var isAskingOthers: Bool {
-        guard let trusted, let undecided, !asking.isEmpty else { return false }
-        return undecided.status.undecided != nil && undecided.askedAt > trusted.askedAt
-    }
-
     private var trusted: Report? {
         decided.flatMap { age(of: $0) < Self.trustedFor && failures[$0.address] == nil ? $0 : nil }
     }
@@ -103,7 +122,7 @@ actor Lookout {
     private func age(of report: Report) -> Duration { now - report.askedAt }
 
     private var addresses: [String] {
-        cluster.addresses + ((decided ?? undecided)?.status.controllers.compactMap(\.place?.address) ?? [])
+        cluster.addresses + ((decided ?? newest)?.status.controllers.compactMap(\.place?.address) ?? [])
     }
 
     private var present: Sight {
@@ -112,13 +131,19 @@ actor Lookout {
         return Sight(status: report.status, age: age(of: report), failures: reasons)
     }
 
-    /// A controller that is cut off says nothing about the others, and an election is over before anybody could act on it.
+    private var newest: Report? { undecided.values.max { $0.askedAt < $1.askedAt } ?? decided }
+
+    /// A controller that is cut off says nothing about the others, and an election is over before anyone could act on it. So the last
+    /// word that all is well holds until the others could answer, and the trouble of each has lasted.
     private var believed: Report? {
-        guard let decided, let undecided else { return decided ?? undecided }
-        guard undecided.askedAt > decided.askedAt else { return decided }
-        let isElection = undecided.status.undecided == nil
-        let patience = isElection ? Self.election : asking.isEmpty ? .zero : Self.trustedFor
-        return age(of: decided) < patience ? decided : undecided
+        guard let decided, age(of: decided) < Sight.staleAfter else { return newest }
+        let hasLasted = undecided.values.allSatisfy { (lengthOfTrouble(in: $0) ?? age(of: decided)) >= Self.election }
+        return hasLasted && age(of: decided) >= decided.round ? newest : decided
+    }
+
+    /// Until now; `nil` if its controller does not say when it began.
+    private func lengthOfTrouble(in report: Report) -> Duration? {
+        report.status.trouble.map { (report.status.at - $0.since) + age(of: report) - report.took }
     }
 
     private func ask(_ addresses: [String]) {
@@ -132,20 +157,17 @@ actor Lookout {
 
     private func take(_ result: Result<StatusView, CommandFailure>, from address: String, askedAt: Instant) {
         asking.remove(address)
-        // A controller that takes long has better things to do: for as long again, and longer while pages do not get stale by it.
-        let took = now - askedAt
-        let rest = max(min(took, Sight.staleAfter), min(took * 5, Sight.staleAfter - Self.period - took * 3))
-        restsUntil[address] = max(askedAt + Self.period, now + rest)
-        var isGood = false
+        var (isGood, rest) = (false, Duration.zero)
         switch result {
         case .success(let status):
-            let report = Report(status: status, askedAt: askedAt, address: address)
-            (failures[address], self.took) = (nil, took)
-            isGood = status.canDecide
+            let report = Report(status: status, askedAt: askedAt, address: address, took: now - askedAt)
+            (failures[address], isGood, rest) = (nil, status.canDecide, report.rest)
+            if !isGood { undecided[address] = report }
             if isGood, askedAt >= decided?.askedAt ?? askedAt { decided = report }
-            if !isGood, askedAt >= undecided?.askedAt ?? askedAt { undecided = report }
-        case .failure(let failure): failures[address] = failure.message
+            if let decided { undecided = undecided.filter { $0.value.askedAt > decided.askedAt } }
+        case .failure(let failure): (failures[address], rest) = (failure.message, min(now - askedAt, Sight.staleAfter))
         }
+        restsUntil[address] = max(askedAt + Self.period, now + rest)
         if !isGood, address == decided?.address { ask(addresses.filter { $0 != address }) }
         if isGood || asking.isEmpty { for waiter in waiting.values { waiter.finish() } }
     }
@@ -162,5 +184,6 @@ actor Lookout {
     private static let period = Duration.milliseconds(900)
     private static let trustedFor = Duration.milliseconds(2500)
     private static let keptUpFor = Duration.seconds(300)
+    /// Of a leader, or in the store.
     private static let election = Duration.seconds(4)
 }
