@@ -113,9 +113,7 @@ package enum PEM {
         with read: (OpaquePointer) -> OpaquePointer?,
         _ body: (OpaquePointer) throws(CryptographyError) -> Void
     ) throws(CryptographyError) {
-        LibCrypto.start()
-        ERR_clear_error()
-        guard let memory = BIO_new_mem_buf(pem, Int32(pem.count)) else { throw .library("cannot read \(what)") }
+        let memory = try copy(pem, what)
         defer { BIO_free(memory) }
         while let object = read(memory) { try body(object) }
         let end = ERR_peek_last_error()
@@ -123,6 +121,24 @@ package enum PEM {
             throw .malformed("not \(what) in PEM form")
         }
         ERR_clear_error()
+    }
+
+    /// Gives libcrypto a copy of the text to read from, which the caller frees.
+    ///
+    /// `BIO_new_mem_buf` would keep the array's address, and that is valid only during the call.
+    static func copy(_ pem: [UInt8], _ what: String) throws(CryptographyError) -> OpaquePointer {
+        LibCrypto.start()
+        ERR_clear_error()
+        guard let count = Int32(exactly: pem.count), let memory = BIO_new(BIO_s_secmem()) else {
+            throw .library("cannot read \(what)")
+        }
+        guard count == 0 || BIO_write(memory, pem, count) == count else {
+            BIO_free(memory)
+            throw .library("cannot read \(what)")
+        }
+        // The end of the text is the end: no more will come.
+        BIO_ctrl(memory, BIO_C_SET_BUF_MEM_EOF_RETURN, 0, nil)
+        return memory
     }
 
     /// Collects what libcrypto writes.

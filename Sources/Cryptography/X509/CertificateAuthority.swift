@@ -21,8 +21,7 @@ package final class CertificateAuthority: @unchecked Sendable {
         }
         self.certificate = certificate
         signingKey = try PrivateKey(pem: keyPEM)
-        let text = Array(certificatePEM.utf8)
-        guard let memory = BIO_new_mem_buf(text, Int32(text.count)) else { throw .library("cannot read a certificate") }
+        let memory = try PEM.copy(Array(certificatePEM.utf8), "a certificate")
         defer { BIO_free(memory) }
         guard let pointer = PEM_read_bio_X509(memory, nil, nil, nil) else { throw .malformed("not a certificate") }
         self.pointer = pointer

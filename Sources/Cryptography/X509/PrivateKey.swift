@@ -26,10 +26,7 @@ package final class PrivateKey: @unchecked Sendable {
     ///
     /// - Throws: ``CryptographyError`` when it is not one. An encrypted key is refused, because no one can enter its passphrase.
     package convenience init(pem: Secret) throws(CryptographyError) {
-        LibCrypto.start()
-        ERR_clear_error()
-        let bytes = pem.bytes
-        guard let memory = BIO_new_mem_buf(bytes, Int32(bytes.count)) else { throw .library("cannot read a key") }
+        let memory = try PEM.copy(pem.bytes, "a key")
         defer { BIO_free(memory) }
         // Without a callback of ours libcrypto would ask for a passphrase on the terminal.
         guard let pointer = PEM_read_bio_PrivateKey(memory, nil, { _, _, _, _ in -1 }, nil) else {
