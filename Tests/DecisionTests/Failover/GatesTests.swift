@@ -58,6 +58,12 @@ import Testing
         .failover(OperatorOrder(by: "ada", reason: "storm", acceptedLoss: loss, overrides: overrides))
     }
 
+    @Test func anUnknownLossNamesWhatTheStandbyWarnsOf() {
+        var inputs = Self.open()
+        (inputs.loss, inputs.target.lagWarning) = (nil, "its source does not answer")
+        #expect(Gates.denials(inputs).map { $0.reason.contains("b warns: its source does not answer") } == [true])
+    }
+
     /// A drill is no emergency, and nobody stands beside it.
     @Test func aDrillKeepsItsDistanceFromFailovers() {
         var inputs = Self.open(.switchover(OperatorOrder(by: "holdfast", reason: "", drill: "yearly")))

@@ -5,7 +5,8 @@ import time
 from company import Company
 from world.programs import run
 
-ABOUT = "replication"
+# A controller that starts after the link has gone cannot know the loss, and rightly says that the shop is not ready.
+ABOUT = "replication controller-restart"
 
 
 def afternoon(company: Company) -> None:

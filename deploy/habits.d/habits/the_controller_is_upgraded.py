@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "controller-restart"
+
 
 def afternoon(company: Company) -> None:
     company.controller.do("systemctl restart holdfast-controller")

@@ -118,11 +118,14 @@ extension Recovery {
         let application = state.plan.application
         let assessment = watch.assessment(of: target, for: application)
         let agents = watch.agents.all(in: target, where: \.isConnected)
+        let reports = agents.flatMap { $0.reports(on: application, subject: target) }
         // Backups grow old because their source is gone. That must not hold the failover that it calls for
         // (failure F11).
-        let failing = agents.flatMap { $0.reports(on: application, subject: target) }
+        let failing =
+            reports
             .filter { $0.status == .down && state.plan.check($0.check)?.isAboutPrecautions != true }
             .filter { state.plan.check($0.check)?.isOnlyForActive != true }
+        let gauges = state.plan.gauges(of: .replicationLag).map(\.id)
         let pages = failing.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
         return TargetState(
             region: target,
@@ -132,7 +135,8 @@ extension Recovery {
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
             databasesWithoutSource: target == source ? [] : databasesWithoutSource(in: target, state),
             hasGuardian: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
-            pagesNeverUp: state.plan.fencing == .lease ? pages.map(\.check).sorted() : []
+            pagesNeverUp: state.plan.fencing == .lease ? pages.map(\.check).sorted() : [],
+            lagWarning: reports.lazy.filter { gauges.contains($0.check) }.compactMap(\.latest.warningText).first
         )
     }
 

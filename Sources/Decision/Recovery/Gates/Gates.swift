@@ -50,6 +50,8 @@ package struct TargetState: Hashable, Sendable {
     package var hasGuardian: Bool
     /// Checks of web pages that have never been up behind its closed fence.
     package var pagesNeverUp: [CheckID] = []
+    /// What a check that measures its lag warns of.
+    package var lagWarning: String?
 }
 
 /// The gates before a failover, in the order in which they are listed to people.
@@ -149,6 +151,9 @@ extension GateInputs {
         let remedy =
             target.databasesWithoutSource.isEmpty
             ? "accept it with --override \(GateOverride.unknownLoss.rawValue)" : "first do what readiness asks for"
+        if let warning = target.lagWarning {
+            return "the loss is unknown, and \(target.region) warns: \(warning) (\(remedy))"
+        }
         return """
             the loss is unknown: check \(names) has not reported how far \(target.region) is behind; just after a start, ask again in a \
             moment (\(remedy))
