@@ -410,6 +410,12 @@ extension LeaseKeeper {
         return left
     }
 
+    /// Whether the guardian reports a grant of this controller, and not just the last one of an earlier process.
+    func holdsOwnGrant(_ guardian: AgentProcess, _ lease: LeaseReport) -> Bool {
+        guard let held = lease.held[controller] else { return false }
+        return ledger[guardian]?.left.map { held > $0.entry.report } ?? true
+    }
+
     /// Last grants of earlier processes that may still be valid.
     package func leftAlive(at now: Instant) -> [HandOver.Entry] {
         ledger.values.compactMap(\.left).filter { $0.until > now }.map(\.entry)
@@ -419,12 +425,16 @@ extension LeaseKeeper {
 
     /// From now on this process grants nothing but what it returns here, when that is stored.
     ///
-    /// - Returns: the last grants: to each guardian that holds one of this process, and what is left of processes before.
-    package mutating func beginHandOver(at now: Instant) -> [HandOver.Entry] {
+    /// - Parameters:
+    ///   - connected: the processes that can be told. One that has ended would never report a newer grant, and a failover would wait for
+    ///     all of its last one.
+    ///   - now: the present time.
+    /// - Returns: the last grants: to each of them that holds one of this process, and what is left of processes before.
+    package mutating func beginHandOver(to connected: Set<AgentProcess>, at now: Instant) -> [HandOver.Entry] {
         var entries = Dictionary(leftAlive(at: now).map { ($0.guardian, $0) }, uniquingKeysWith: { $1 })
         var given: [HandOver.Entry] = []
         if case .leases(_, let terms)? = guarding, mayGrant, isGrantable {
-            for (guardian, entry) in ledger where entry.holdsGrant(at: now) {
+            for (guardian, entry) in ledger where entry.holdsGrant(at: now) && connected.contains(guardian) {
                 // The guardian may not have heard any grant of this process: then it holds the one before, which may be longer.
                 let before = entries[guardian]?.terms ?? terms
                 given.append(

@@ -196,8 +196,9 @@ extension Watch {
     /// From now on this process grants nothing but its last grants, and those when they are stored.
     mutating func beginToStop() {
         var entries = leftOfOthers
+        let connected = Set(agents.values.compactMap(\.connectedProcess))
         for application in leases.keepers.keys {
-            entries += leases.keepers[application]?.beginHandOver(at: member.now.instant) ?? []
+            entries += leases.keepers[application]?.beginHandOver(to: connected, at: member.now.instant) ?? []
         }
         leases.handOver = .stopping
         if isPlanted(.handsOverBeforeItIsStored) { giveHandOver() }
@@ -278,7 +279,11 @@ extension Watch {
         if isStoreSilent(at: now) { return ["the coordination store does not answer"] }
         return absentGuardians(at: now.instant)
             + holders.compactMap { agent, lease in
-                guard lease.held[settings.id] == nil else { return nil }
+                if let keeper = leases.keepers[lease.application], let process = agent.connectedProcess,
+                    keeper.holdsOwnGrant(process, lease)
+                {
+                    return nil
+                }
                 return "\(agent.id) does not hold the grant of this controller for \(lease.application) yet"
             }
     }
@@ -351,5 +356,11 @@ extension ControllerSetDescription {
         let ended = grantsEnded.values.sorted()
         let enough = members.count - majority + 1
         return ended.count >= enough ? ended[enough - 1] : nil
+    }
+}
+
+extension AgentView {
+    fileprivate var connectedProcess: AgentProcess? {
+        isConnected ? hello.map { AgentProcess(agent: id, process: $0.process) } : nil
     }
 }

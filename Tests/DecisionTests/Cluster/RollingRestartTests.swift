@@ -47,6 +47,19 @@ struct RollingRestartTests {
         #expect(cluster.store.board.handOvers.isEmpty, "soon after a newer grant is held, nothing has to be waited for")
     }
 
+    /// The last grant of the process before is not its own.
+    @Test func aRegionThatFailsAsSoonAsTheControllerIsReadyWaitsForNoLastGrant() throws {
+        let cluster = Cluster.healthy()
+        cluster.stopController()
+        cluster.run(for: .seconds(2))
+        cluster.restartController()
+        _ = try #require(
+            cluster.run(atMost: .seconds(20)) { cluster.controller.missingToBeReady(at: cluster.moment).isEmpty }
+        )
+        cluster.kill("a")
+        #expect(cluster.run(atMost: .seconds(60)) { cluster.dnsRegion == "b" } != nil)
+    }
+
     private struct Missing: Error {}
 
     /// Its attempt must not run out of time: that would count for the cool-down.

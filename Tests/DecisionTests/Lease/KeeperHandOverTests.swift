@@ -24,7 +24,7 @@ struct KeeperHandOverTests {
     @Test func theLastGrantAnswersTheLastReportOnceMoreAndIsLong() {
         var bench = KeeperBench.granting()
         bench.report(7, at: 1)
-        #expect(bench.keeper.beginHandOver(at: .at(2)) == [Self.left(report: 7)])
+        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2)) == [Self.left(report: 7)])
         let given = bench.keeper.giveHandOver(at: .at(3))
         #expect(given.map(\.0) == [Self.left(report: 7)])
         #expect(given.first?.1.grant?.terms == Sample.handOver)
@@ -33,7 +33,7 @@ struct KeeperHandOverTests {
     @Test func fromThenOnNothingElseIsGranted() {
         var bench = KeeperBench.granting()
         bench.report(7, at: 1)
-        _ = bench.keeper.beginHandOver(at: .at(2))
+        _ = bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2))
         #expect(!bench.isGranting(at: 2.5))
         _ = bench.keeper.giveHandOver(at: .at(3))
         #expect(!bench.isGranting(at: 3.5))
@@ -44,13 +44,23 @@ struct KeeperHandOverTests {
         bench.report(7, at: 1)
         bench.report(8, by: AgentProcess(agent: "db2", process: 4), at: 8)
         bench.report(9, by: AgentProcess(agent: "db2", process: 4), fencedSince: 9, isSound: false, at: 8.5)
-        #expect(bench.keeper.beginHandOver(at: .at(9)).isEmpty)
+        #expect(
+            bench.keeper.beginHandOver(to: [Self.guardian, AgentProcess(agent: "db2", process: 4)], at: .at(9)).isEmpty
+        )
+    }
+
+    @Test func aProcessThatWasJustReplacedGetsNone() {
+        var bench = KeeperBench.granting()
+        let successor = AgentProcess(agent: "db1", process: 2)
+        bench.report(7, at: 1)
+        bench.report(1, by: successor, at: 1.5)
+        #expect(bench.keeper.beginHandOver(to: [successor], at: .at(2)).map(\.guardian) == [successor])
     }
 
     @Test func nothingIsGivenForAnEpochThatIsToEnd() {
         var bench = KeeperBench.granting()
         bench.report(7, at: 1)
-        _ = bench.keeper.beginHandOver(at: .at(2))
+        _ = bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2))
         bench.agree(at: 2.5)
         #expect(bench.keeper.giveHandOver(at: .at(3)).isEmpty)
     }
@@ -58,7 +68,7 @@ struct KeeperHandOverTests {
     @Test func itsOwnVoteWaitsForWhatItGave() {
         var bench = KeeperBench.granting()
         bench.report(7, at: 1)
-        _ = bench.keeper.beginHandOver(at: .at(2))
+        _ = bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2))
         _ = bench.keeper.giveHandOver(at: .at(3))
         bench.agree(at: 4)
         #expect(bench.cast == nil)
@@ -133,7 +143,7 @@ struct KeeperHandOverTests {
     @Test func aStoppingProcessLeavesInheritedGrantsAgain() {
         var bench = KeeperBench.granting(left: [Self.left(report: 9)])
         #expect(bench.keeper.leftAlive(at: .at(2)) == [Self.left(report: 9)])
-        #expect(bench.keeper.beginHandOver(at: .at(2)) == [Self.left(report: 9)])
+        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2)) == [Self.left(report: 9)])
         #expect(bench.keeper.leftAlive(at: .at(Self.hold)).isEmpty)
     }
 
@@ -142,14 +152,14 @@ struct KeeperHandOverTests {
         var bench = KeeperBench.granting(left: [Self.left(report: 9)])
         bench.handle(.guardingChanged(.leases(Sample.terms, handOver: Sample.terms)), at: 1)
         bench.report(12, at: 2)
-        #expect(bench.keeper.beginHandOver(at: .at(3)) == [Self.left(report: 12)])
+        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(3)) == [Self.left(report: 12)])
     }
 
     @Test func rule8_nothingIsLeftForAnEpochThatTheStoreHasForgotten() {
         var bench = KeeperBench.granting()
         bench.report(7, at: 1)
         bench.report(8, highestEpoch: 2, at: 2)
-        #expect(bench.keeper.beginHandOver(at: .at(3)).isEmpty)
+        #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(3)).isEmpty)
     }
 
     @Test func rule7_grantsUnderAnOutgoingSetMayHaveBeenLeft() {
