@@ -159,6 +159,7 @@ struct LeaderBench {
             held: held
         )
         handle(.agentConnected(agent, "a"))
+        handle(.agentSaid(agent, "a", .hello(AgentHello(process: 1, version: "test", hooks: [], fences: []))))
         reports += 1
         handle(.agentSaid(agent, "a", .report(AgentReport(process: 1, number: ReportNumber(reports), leases: [lease]))))
     }
