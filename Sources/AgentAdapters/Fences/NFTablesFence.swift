@@ -23,6 +23,8 @@ package actor NFTablesFence: Fence {
     private var closesAtWork = 0
     /// Runs that were killed but still exist: they may still grant the permission.
     private var stragglers: [CommandRun] = []
+    /// When the permission ends that the kernel is known to have; `nil` once a close has begun.
+    private var permittedUntil: Instant?
 
     /// - Parameters:
     ///   - definition: a fence of that kind.
@@ -117,29 +119,36 @@ package actor NFTablesFence: Fence {
         let closingsBefore = closings
         await takeTurn()
         guard closings == closingsBefore, clock.instant < deadline else { return false }
-        var isDone = await permit(until: deadline)
-        // One slow run on a busy host must not cut off clients. The run is gone, so any permission that it granted ends
-        // within the bound.
-        if !isDone, closings == closingsBefore, stragglers.isEmpty { isDone = await permit(until: deadline) }
+        var end = await permit(until: deadline)
+        // The run is gone, so any permission that it granted ends within the bound.
+        if end != .exited(0), closings == closingsBefore, stragglers.isEmpty { end = await permit(until: deadline) }
         guard closings == closingsBefore else { return false }
-        if isDone, clock.instant < deadline { return true }
+        if end == .exited(0) { permittedUntil = deadline }
+        // A busy host must not cut off clients while the earlier permission lasts: the next renewal may be in time.
+        let isOnlySlow = end == .timedOut && stragglers.isEmpty
+        if end == .exited(0) || isOnlySlow, let permittedUntil, clock.instant < permittedUntil,
+            permittedUntil <= deadline
+        {
+            return true
+        }
         await close()
         return false
     }
 
-    private func permit(until deadline: Instant) async -> Bool {
+    private func permit(until deadline: Instant) async -> CommandEnd {
         let rest = clock.instant.duration(to: deadline)
-        guard rest > .zero else { return false }
+        guard rest > .zero else { return .timedOut }
         return await nft(ruleset.installation + ruleset.opening(for: rest))
     }
 
     /// Whether the permission is certainly removed, so that no run that was left behind can grant it again.
     private func cut() async -> Bool {
+        permittedUntil = nil
         stragglers.removeAll(where: \.isGone)
         let mayComeBack = !stragglers.isEmpty
-        if await nft(ruleset.installation + ruleset.closing) { return !mayComeBack }
+        if await nft(ruleset.installation + ruleset.closing) == .exited(0) { return !mayComeBack }
         // A table that the batch does not expect cannot be repaired in place.
-        return await nft(ruleset.replacement) && !mayComeBack
+        return await nft(ruleset.replacement) == .exited(0) && !mayComeBack
     }
 
     /// The table as nft prints it, empty if there is none; `nil` if it cannot be read.
@@ -157,19 +166,19 @@ package actor NFTablesFence: Fence {
         }
     }
 
-    private func nft(_ batch: String) async -> Bool {
+    private func nft(_ batch: String) async -> CommandEnd {
         await takeTurn()
         let run = CommandRun(Command(program + ["-f", "-"], input: batch), limits: limits)
         working = run
         let (end, lastWords) = await run.runQuietly()
         working = nil
         if !run.isGone { stragglers.append(run) }
-        if end == .exited(0) { return true }
+        if end == .exited(0) { return end }
         log.error(
             "The packet filter did not take a change of the fence",
             metadata: ["application": "\(ruleset.application)", "reason": "\(end.summary(with: lastWords))"]
         )
-        return false
+        return end
     }
 
     private func takeTurn() async {

@@ -301,19 +301,53 @@ import Testing
         }
     }
 
-    /// On a starved host a run hangs before it does its work. Once is no reason to cut customers off.
-    @Test(arguments: [1, 2])
-    func hangingNFTIsKilledAndTheFenceStaysClosed(times: Int) async throws {
+    /// A fence on a starved host: after a call of `hang`, so many runs of nft hang before they do their work.
+    private func withStarvedFence(
+        _ body: (TwoHosts, NFTablesFence, _ hang: (Int) -> Void) async throws -> Void
+    ) async throws {
         let scratch = try Scratch()
-        let hangs = (1...times).map { scratch.file("hang-\($0)") }
+        let hangs = (1...2).map { scratch.file("hang-\($0)") }
         let traps = hangs.map { "if test -e \($0); then rm \($0); sleep 600; fi" }
         let script = try scratch.script("nft", traps.joined(separator: "; ") + "; exec nft \"$@\"")
         try await withServer { hosts, _ throws in
-            let fence = fence(hosts, nft: [script], limit: .seconds(2))
+            try await body(hosts, fence(hosts, nft: [script], limit: .seconds(2))) { times in
+                for file in hangs.prefix(times) { #expect(FileManager.default.createFile(atPath: file, contents: nil)) }
+            }
+        }
+    }
+
+    /// The permission must become shorter, so the earlier one is of no help.
+    @Test(arguments: [1, 2])
+    func hangingNFTIsKilledAndTriedOnceMore(times: Int) async throws {
+        try await withStarvedFence { hosts, fence, hang in
             #expect(await fence.open(until: soon()))
-            for file in hangs { #expect(FileManager.default.createFile(atPath: file, contents: nil)) }
+            hang(times)
             #expect(await fence.extend(until: soon(.seconds(120))) == (times == 1))
             #expect(await reach(hosts) == Array(repeating: times == 1, count: 3))
+        }
+    }
+
+    @Test func aRenewalThatHangsCutsNoClientOffWhileThePermissionLasts() async throws {
+        try await withStarvedFence { hosts, fence, hang in
+            #expect(await fence.open(until: soon()))
+            try await Background.with(talk(hosts)) { client in
+                #expect(await client.line("talking") != nil)
+                hang(2)
+                #expect(await fence.extend(until: soon()))
+                #expect(await goesOn(client))
+            }
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func aPermissionThatIsOverDoesNotCoverForAHangingNFT(wasClosed: Bool) async throws {
+        try await withStarvedFence { hosts, fence, hang in
+            let deadline = wasClosed ? soon() : soon(Self.short)
+            #expect(await fence.open(until: deadline))
+            if wasClosed { await fence.close() } else { try await clock.sleep(until: deadline) }
+            hang(2)
+            #expect(await !fence.extend(until: soon()))
+            #expect(await reach(hosts) == [false, false, false])
         }
     }
 
