@@ -36,7 +36,7 @@ SCENARIO = f"""  database-failure:
 """
 
 
-def begin_with_spare(world):
+def begin_with_spare(world, plan=PLAN):
     """Databases with a spare in the home region, a plan that has it replace a lost one, and a customer who orders all the time."""
     world.build()
     postgres = Postgres(world)
@@ -44,7 +44,7 @@ def begin_with_spare(world):
     # What the application reads on each host to know where its database is.
     world.cluster.parameters = {"database-port": PRIMARY_PORT}
     world.start_cluster()
-    plan = changed(with_planned_moves(with_promotion(looked_at(PLAN))), CHECK, f"{CHECK}    critical: true\n")
+    plan = changed(with_planned_moves(with_promotion(looked_at(plan))), CHECK, f"{CHECK}    critical: true\n")
     world.apply_plan(changed(plan, "\ncommunications:\n", f"{SCENARIO}\ncommunications:\n"))
     world.watch_until_ready()
     taken = postgres.start_customer("customer", WITNESS, EAST, ports=(PRIMARY_PORT, PORT))

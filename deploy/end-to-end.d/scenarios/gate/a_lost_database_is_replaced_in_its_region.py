@@ -8,6 +8,7 @@ from itertools import pairwise
 from pathlib import Path
 
 from world.answer import REFUSED, expect
+from world.cluster import PLAN
 from world.orders import Order, orders
 from world.postgres import PORT, Postgres
 from world.regions import APPLICATION, EAST, WEST
@@ -19,7 +20,7 @@ SECONDS = 55
 
 
 def run(world: World) -> None:
-    postgres, spare, taken = begin_with_spare(world)
+    postgres, spare, taken = begin_with_spare(world, world.with_long_leases(PLAN))
     world.prove(the_spare_has_every_order_and_takes_the_next, postgres, spare, taken)
     world.prove(a_failed_standby_is_repaired_and_no_order_fails, postgres, taken)
 
