@@ -94,10 +94,12 @@ class Daylight:
         # What stops only planned moves is a note.
         obstacles = [f"{one['reason']}\n{one.get('remedy', '')}" for one in view["obstacles"]]
         obstacles += [note for note in view["notes"] if note.startswith("switchover: ")]
-        for text in obstacles:
+        # A refused move says only that the target is not healthy.
+        faults = [note for note in view["notes"] if note.startswith(f"in {view.get('target')}: ")]
+        for text in obstacles + faults:
             if named := self.named_in(text):
                 self.company.holdfast("ready")
-                self.expect_refusal(named)
+                self.expect_refusal([] if text in faults else named)
                 self.fix(named, text)
                 return False
         return bool(view["isReady"]) and not obstacles and is_all_told

@@ -253,6 +253,25 @@ extension Watch {
     /// Long enough for the store to answer.
     private static var reaskPause: Duration { .seconds(5) }
 
+    /// The last grants that a failover may have to wait out, with the controller that left each. Their agent processes are not
+    /// connected, and so report no newer grant. Empty if a majority outside of the active region can vote without them.
+    func abandonedLastGrants(of state: ApplicationState) -> [(controller: ControllerID, grant: HandOver.Entry)] {
+        guard now.instant >= member.startedAt + Self.longestArrival else { return [] }
+        let voters = board.controllerSet.everyone.filter {
+            member.isThere($0) && board.places[$0]?.region != state.assignment.region
+        }
+        let abandoned = voters.flatMap { controller in
+            (board.handOvers[controller]?.entries ?? []).filter {
+                $0.application == state.plan.application && $0.epoch == state.assignment.epoch
+                    && agents[$0.guardian.agent]?.connectedProcess != $0.guardian
+            }.map { (controller: controller, grant: $0) }
+        }
+        let canVote = board.controllerSet.isMajority { voter in
+            voters.contains(voter) && !abandoned.contains { $0.controller == voter }
+        }
+        return canVote ? [] : abandoned
+    }
+
     /// Whether this process may end, as far as its guardians are concerned: each has sent a report since it was given its last
     /// grant, so that its connection was alive, or is not connected.
     var isHandedOver: Bool {

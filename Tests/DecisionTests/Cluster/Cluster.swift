@@ -259,6 +259,7 @@ final class Cluster {
         case .forget(let handOver):
             try? store.forget(handOver, by: process)
             later { self.handle(.forgotten) }
+            later { self.handle(.boardChanged(self.store.board)) }
         case .perform(let order): later(.milliseconds(100)) { self.perform(order) }
         case .inspect(let order): later(.milliseconds(100)) { self.inspect(order) }
         case .stop: break

@@ -138,6 +138,18 @@ import Testing
         #expect(page.details.first == "denied: readiness: checks of b are down: ready (\(remedy))")
     }
 
+    @Test func readySaysWhatAgentsSeeInATargetThatIsNotReady() throws {
+        let cluster = Self.cluster(Self.asking())
+        func faults() throws -> [String] {
+            guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw CancellationError() }
+            return views.flatMap { $0.notes ?? [] }.filter { $0.hasPrefix("in b: ") }
+        }
+        #expect(try faults().isEmpty)
+        cluster.unready = ["b"]
+        cluster.run(for: .seconds(20))
+        #expect(try faults().first == "in b: agent b1: ready down, refused")
+    }
+
     @Test func theLossOfTheOldRegionTakesOver() throws {
         let cluster = Self.cluster(Self.asking())
         try Self.order(cluster)

@@ -119,12 +119,7 @@ extension Recovery {
         let assessment = watch.assessment(of: target, for: application)
         let agents = watch.agents.all(in: target, where: \.isConnected)
         let reports = agents.flatMap { $0.reports(on: application, subject: target) }
-        // Backups grow old because their source is gone. That must not hold the failover that it calls for
-        // (failure F11).
-        let failing =
-            reports
-            .filter { $0.status == .down && state.plan.check($0.check)?.isAboutPrecautions != true }
-            .filter { state.plan.check($0.check)?.isOnlyForActive != true }
+        let failing = reports.filter(state.plan.holdsMoves)
         let gauges = state.plan.gauges(of: .replicationLag).map(\.id)
         let pages = failing.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
         return TargetState(
@@ -211,5 +206,14 @@ extension Recovery {
             let execution = cluster.openExecution(of: names[index])?.state.header
             return execution.map { $0.isMove && $0.movingDrill == nil } ?? false
         }
+    }
+}
+
+extension Plan {
+    /// Whether this report from a target is in the way of a move. Backups grow old because their source is gone: that must not hold the
+    /// failover that it calls for (failure F11).
+    func holdsMoves(by report: CheckReport) -> Bool {
+        let check = check(report.check)
+        return report.status == .down && check?.isAboutPrecautions != true && check?.isOnlyForActive != true
     }
 }

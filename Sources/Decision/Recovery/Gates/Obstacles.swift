@@ -66,7 +66,7 @@ extension Recovery {
             target: target,
             obstacles: found.filter { doubt == nil || !$0.kind.restsOnReports }.map(\.view),
             doubt: doubt ?? (found.isEmpty ? self.doubt(afterMoveOf: state) : nil),
-            notes: notes(about: state) + (doubt == nil ? planned : []),
+            notes: notes(about: state) + (doubt == nil ? faults(behind: found, in: target, state) + planned : []),
             since: found.isEmpty ? nil : obstructedSince(state)
         )
     }
@@ -98,11 +98,22 @@ extension Recovery {
         return rest > .zero ? "it has just moved, and its standby is measured for \(rest.roundedUp.text) more" : nil
     }
 
+    /// What is wrong in a target that stands in the way, in the words of the first agents that see it.
+    private func faults(behind found: [FoundObstacle], in target: RegionID?, _ state: ApplicationState) -> [String] {
+        guard let target, found.contains(where: { $0.regions.contains(target) }) else { return [] }
+        let faults = watch.agents.all(in: target, where: \.isConnected).flatMap { agent in
+            agent.reports(on: state.plan.application, subject: target).filter { state.plan.holdsMoves(by: $0) }
+                .map { LocalEvidence.down($0.check, by: agent.id, summary: $0.latest.summary).text(at: now.instant) }
+        }
+        return faults.prefix(3).map { "in \(target): \($0)" }
+    }
+
     private func notes(about state: ApplicationState) -> [String] {
         let older = member.olderMember.map {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page tells what would stop a failover"
         }
-        return [older].compactMap { $0 } + delays(of: state) + people.troubleOfHosts(of: state)
+        return [older].compactMap { $0 } + delays(of: state) + waitForLastGrant(of: state)
+            + people.troubleOfHosts(of: state)
             + watch.recordsThatStay(of: state)
     }
 
@@ -129,6 +140,15 @@ extension Recovery {
             ? "\(region) is \(verdict?.rawValue ?? "") now: run \(command)"
             : "if \(region) fails before then, run: \(command)"
         return ["no automatic failover before \(next), the end of the cool-down; \(advice)"]
+    }
+
+    private func waitForLastGrant(of state: ApplicationState) -> [String] {
+        watch.abandonedLastGrants(of: state).prefix(1).map { controller, grant in
+            """
+            a failover may wait up to \(grant.terms.ttl.text): controller \(controller) left agent \(grant.guardian.agent) a lease that long \
+            for a restart, and the agent was restarted too, or is not connected; that lease ends by itself
+            """
+        }
     }
 
     // MARK: Finding them
