@@ -95,7 +95,10 @@ package struct DNSClient: Sendable {
         } catch {
             switch error {
             case .notSent(let reason):
-                throw PortError(.unavailable, "DNS server \(server) was not reached, nothing was sent: \(reason)")
+                throw PortError(
+                    .unavailable,
+                    "DNS server \(server) was not reached over TCP, which updates need; nothing was sent: \(reason)"
+                )
             case .noAnswer(let reason):
                 throw PortError(
                     .outcomeUnknown,

@@ -116,6 +116,11 @@ package struct ServerState: Hashable, Sendable {
         try answer(to: "SELECT extract(epoch FROM pg_postmaster_start_time())", by: place, within: limit)
     }
 
+    /// Whether it receives the log of another server just now.
+    package static func isFollowing(at place: String, within limit: Duration) throws(PostgresFailure) -> Bool {
+        try answer(to: "SELECT pid FROM pg_stat_wal_receiver", by: place, within: limit) != nil
+    }
+
     static func answer(
         to question: String,
         by place: String,

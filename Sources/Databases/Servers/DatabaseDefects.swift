@@ -99,6 +99,7 @@ extension ServerDefinition {
         // It may have been asked twice, with encryption and without.
         if let words = refusal.firstMatch(of: /FATAL: +(.*?)(?: connection to server |$)/)?.1 {
             guard !words.contains("the database system is") else { return nil }
+            guard !words.contains("max_wal_senders") else { return await Self.lackOfSenders(for: place, key) }
             guard !others.files.isEmpty, words.contains("no encryption") else { return shutOut(words) }
         }
         // The server's owner may be unable to read a passfile or certificates. A rejoin hands them on, so the agent's own log-in counts.
@@ -117,6 +118,18 @@ extension ServerDefinition {
         let mayBeFence = !refusal.contains("could not translate host name")
         let note = mayBeFence ? "; this is normal while the other host's fence is closed" : ""
         return .silence("\(key): \(refusal)\(others.noteOnAddress)\(note)")
+    }
+
+    /// A standby has one of them already, so nothing is in the way of a failover to it.
+    private static func lackOfSenders(for place: String, _ key: String) async -> SourceTrouble {
+        let text = """
+            \(key): the other server has no connection for replication left, and a rejoin needs two: \
+            raise max_wal_senders, first on the standby, and restart
+            """
+        let isFollowing = await OwnThread.run {
+            (try? ServerState.isFollowing(at: place, within: .seconds(2))) ?? false
+        }
+        return isFollowing ? .silence(text) : .mistake(text)
     }
 
     private static func failure(toLogInAt others: ConnectionString) async -> PostgresFailure? {
@@ -145,7 +158,7 @@ package enum SourceTrouble: Sendable {
     case mistake(String)
     /// It can follow, and cannot rejoin.
     case missingRights(String)
-    /// The other server may be away, or behind its closed fence.
+    /// The other server may be away, full, or behind its closed fence.
     case silence(String)
 
     /// Why these actions would fail; `nil` where that is not known.
