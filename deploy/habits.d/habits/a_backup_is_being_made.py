@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "senders"
+
 
 def morning(company: Company) -> None:
     servers = company.servers

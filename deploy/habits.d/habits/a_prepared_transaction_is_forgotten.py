@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "locks"
+
 
 def servers(company: Company) -> None:
     company.servers.set(max_prepared_transactions=10)

@@ -5,6 +5,7 @@ from company import Company
 TOLD = "filling up"
 # The agent of that host has its state on the same disk.
 PAGED = "the disk of /var/lib/holdfast"
+ABOUT = "controller-disk"
 
 
 def hosts(company: Company) -> None:

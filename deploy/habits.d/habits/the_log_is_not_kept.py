@@ -2,6 +2,8 @@
 
 from company import Company
 
+ABOUT = "pieces"
+
 
 def servers(company: Company) -> None:
     company.servers.set(wal_keep_size=0, min_wal_size="32MB")
