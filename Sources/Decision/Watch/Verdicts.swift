@@ -57,15 +57,7 @@ extension Watch {
             let witnesses = Witnesses(regions: state.plan.regions.map(\.id), silence: state.plan.detection.silenceAfter)
             let agents = known[witnesses] ?? self.agents(witnesses)
             known[witnesses] = agents
-            let picture = Picture(
-                of: state.plan.application,
-                planVersion: state.planVersion,
-                activeRegion: state.assignment.region,
-                hasOpenProposal: state.openProposal != nil || state.isHeld,
-                detection: state.plan.detection,
-                agents: agents,
-                at: now.instant
-            )
+            let picture = Picture(of: state, in: cluster, agents: agents, at: now.instant)
             for region in state.plan.regions { judge(region.id, for: state, by: agents, picture) }
         }
         publish(acknowledgements)
@@ -106,13 +98,7 @@ extension Watch {
             picture,
             agents: agents,
             at: now.instant,
-            JudgedRegion(
-                region: region,
-                plan: state.plan,
-                isActive: state.assignment.region == region,
-                hasOpenProposal: state.openProposal != nil || state.isHeld,
-                controllerRegion: home
-            )
+            JudgedRegion(region, of: state, controllerRegion: home)
         )
     }
 
