@@ -28,7 +28,8 @@ struct Briefer {
     /// The first situation that fits.
     var briefing: Briefing {
         let situations = [
-            withoutQuorum, afterRestore, behindAgents, asked, proposed, executing, unfinished, inTrouble,
+            withoutQuorum, afterRestore, behindAgents, asked, proposed,
+            { (executing() ?? unfinished()).map(withWayOut) }, inTrouble,
         ]
         var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
         found.since = service == .served ? nil : troubledSince
