@@ -25,6 +25,8 @@ struct Recovery: Room {
     var printed = PrintedLines()
     var dnsWatch = DNSWatch()
     var obstacleWatch = ObstacleWatch()
+    /// Since when each open proposal has had the votes of a majority: its source has taken no writes since.
+    var votedAt: [ApplicationID: Instant] = [:]
 
     var watch: Watch { _read { yield people.watch } }
     var member: Member {
@@ -50,6 +52,7 @@ struct Recovery: Room {
         case .leadershipLost:
             (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDesk())
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
+            votedAt = [:]
         case .planReplaced(let before, let plan):
             tellOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
