@@ -2,6 +2,7 @@ import Glibc
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import Ports
 import Synchronization
 import TLS
 
@@ -39,10 +40,23 @@ package final class WebServer: Sendable {
             self.headers = headers
             self.body = body
         }
+
+        /// In plain text.
+        package init(refusing fault: RequestFault) {
+            let status =
+                switch fault {
+                case .bodyTooLarge: 413
+                case .headTooLarge: 431
+                case .malformed: 400
+                }
+            self.init(status: status, body: "\(fault)\n")
+        }
     }
 
     /// Runs on the event loop, which it must not hold up. The reply belongs to the same loop.
     package typealias Answer = @Sendable (Request, any EventLoop) -> EventLoopFuture<Reply>
+
+    package typealias Refusal = @Sendable (RequestFault) -> Reply
 
     private let listener: any Channel
 
@@ -56,6 +70,7 @@ package final class WebServer: Sendable {
     ///   - longestBody: a connection that sends more is told so, and closed.
     ///   - tls: what encrypts new connections; `nil` for plain HTTP.
     ///   - group: where it runs.
+    ///   - refusal: answers a request that is too large or malformed.
     ///   - answer: answers each request.
     /// - Returns: the server, which runs until it is closed.
     /// - Throws: ``ListeningFailure`` when the port cannot be used.
@@ -67,6 +82,7 @@ package final class WebServer: Sendable {
         longestBody: Int,
         tls: ReloadableTLS? = nil,
         group: any EventLoopGroup = MultiThreadedEventLoopGroup.singleton,
+        refusal: @escaping Refusal = { Reply(refusing: $0) },
         answer: @escaping Answer
     ) async throws(ListeningFailure) -> WebServer {
         let connections = ConnectionCount()
@@ -86,10 +102,11 @@ package final class WebServer: Sendable {
                     var limits = NIOHTTPDecoderLimitConfiguration()
                     limits.maxHeaderListSize = longestHead
                     try pipeline.configureHTTPServerPipeline(
+                        withErrorHandling: false,
                         withEncoderConfiguration: .init(),
                         withDecoderLimitConfiguration: limits
                     )
-                    try pipeline.addHandler(RequestHandler(longestBody: longestBody, answer: answer))
+                    try pipeline.addHandler(RequestHandler(longestBody: longestBody, refusal: refusal, answer: answer))
                 }
             }
         // The system's resolver refuses `::` where no interface has IPv6.
@@ -104,7 +121,7 @@ package final class WebServer: Sendable {
     }
 
     /// Room for the cookies of other programs and proxies on the same host.
-    private static let longestHead = 64 * 1024
+    fileprivate static let longestHead = 64 * 1024
 
     package var port: Int { listener.localAddress?.port ?? 0 }
 
@@ -155,13 +172,17 @@ private final class RequestHandler: ChannelInboundHandler {
     typealias OutboundOut = HTTPServerResponsePart
 
     private let longestBody: Int
+    private let refusal: WebServer.Refusal
     private let answer: WebServer.Answer
+    /// After a refusal, all further input is discarded.
+    private var hasRefused = false
     private var head: HTTPRequestHead?
     private var body: [UInt8] = []
     private var timer: Scheduled<Void>?
 
-    init(longestBody: Int, answer: @escaping WebServer.Answer) {
+    init(longestBody: Int, refusal: @escaping WebServer.Refusal, answer: @escaping WebServer.Answer) {
         self.longestBody = longestBody
+        self.refusal = refusal
         self.answer = answer
     }
 
@@ -176,16 +197,12 @@ private final class RequestHandler: ChannelInboundHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        guard !hasRefused else { return }
         switch unwrapInboundIn(data) {
         case .head(let head): (self.head, body) = (head, [])
         case .body(let bytes):
-            guard var refused = head else { return }
             guard body.count + bytes.readableBytes <= longestBody else {
-                // The end of the request may be on its way here.
-                head = nil
-                refused.headers.replaceOrAdd(name: "connection", value: "close")
-                let reply = WebServer.Reply(status: 413, body: "a request may have \(longestBody) bytes\n")
-                return respond(to: refused, with: reply, context)
+                return refuse(.bodyTooLarge(limit: longestBody), context)
             }
             body += bytes.readableBytesView
         case .end:
@@ -201,28 +218,48 @@ private final class RequestHandler: ChannelInboundHandler {
             restartTimer(context)
             answer(request, context.eventLoop).assumeIsolated().whenComplete { [self] result in
                 let reply = try? result.get()
-                respond(to: head, with: reply ?? WebServer.Reply(status: 500, body: "no answer\n"), context)
                 restartTimer(context)
+                respond(to: head, with: reply ?? WebServer.Reply(status: 500, body: "no answer\n"), context)
             }
         }
     }
 
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
+    /// NIO holds a parser's error back until the answer to the request before it is complete.
+    func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        guard let error = error as? HTTPParserError else { return context.close(promise: nil) }
+        refuse(error == .headerOverflow ? .headTooLarge(limit: WebServer.longestHead) : .malformed, context)
+    }
+
+    /// The connection lingers: closing it while the client still sends would reset it, and the client would lose the answer.
+    private func refuse(_ fault: RequestFault, _ context: ChannelHandlerContext) {
+        guard !hasRefused else { return }
+        (hasRefused, body) = (true, [])
+        let reply = refusal(fault)
+        writeHead(of: reply, isStream: false, staysOpen: false, context)
+        context.write(part(reply.body), promise: nil)
+        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
+        restartTimer(context, in: Self.linger)
+    }
 
     private func respond(to request: HTTPRequestHead, with reply: WebServer.Reply, _ context: ChannelHandlerContext) {
-        var head = HTTPResponseHead(version: .http1_1, status: HTTPResponseStatus(statusCode: reply.status))
         let more = request.method == .HEAD ? nil : reply.more
         let staysOpen = request.isKeepAlive && more == nil
+        writeHead(of: reply, isStream: more != nil, staysOpen: staysOpen, context)
+        if let more { return send(reply.body, then: more, context) }
+        if request.method != .HEAD { context.write(part(reply.body), promise: nil) }
+        end(staysOpen: staysOpen, context)
+    }
+
+    private func writeHead(of reply: WebServer.Reply, isStream: Bool, staysOpen: Bool, _ context: ChannelHandlerContext)
+    {
+        var head = HTTPResponseHead(version: .http1_1, status: HTTPResponseStatus(statusCode: reply.status))
         head.headers = [
             "content-type": reply.contentType, "cache-control": "no-store",
             "connection": staysOpen ? "keep-alive" : "close",
         ]
-        if more == nil { head.headers.add(name: "content-length", value: "\(reply.body.utf8.count)") }
+        if !isStream { head.headers.add(name: "content-length", value: "\(reply.body.utf8.count)") }
         for (name, value) in reply.headers.sorted(by: <) { head.headers.add(name: name, value: value) }
         context.write(wrapOutboundOut(.head(head)), promise: nil)
-        if let more { return send(reply.body, then: more, context) }
-        if request.method != .HEAD { context.write(part(reply.body), promise: nil) }
-        end(staysOpen: staysOpen, context)
     }
 
     private func send(
@@ -249,11 +286,12 @@ private final class RequestHandler: ChannelInboundHandler {
     }
 
     /// One limit for idle connections, for requests that trickle in, and for answers.
-    private func restartTimer(_ context: ChannelHandlerContext) {
+    private func restartTimer(_ context: ChannelHandlerContext, in wait: TimeAmount = RequestHandler.longestWait) {
         timer?.cancel()
         let channel = context.channel
-        timer = context.eventLoop.scheduleTask(in: Self.longestWait) { channel.close(promise: nil) }
+        timer = context.eventLoop.scheduleTask(in: wait) { channel.close(promise: nil) }
     }
 
     private static let longestWait = TimeAmount.seconds(30)
+    private static let linger = TimeAmount.seconds(2)
 }

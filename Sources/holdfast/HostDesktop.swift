@@ -16,7 +16,8 @@ enum HostDesktop {
                 mostConnections: 256,
                 mostFromOneAddress: tls == nil ? .max : 64,
                 longestBody: longestBody,
-                tls: tls
+                tls: tls,
+                refusal: { WebServer.Reply(PageReply(refusing: $0)) }
             ) { request, loop in
                 loop.makeFutureWithTask { WebServer.Reply(await answer(PageRequest(request))) }
             }

@@ -174,28 +174,38 @@ struct APITests {
         #expect(controller.asked.isEmpty)
     }
 
-    @Test func guessingStopsForThatAddressButNotForItsGoodTokens() async throws {
+    @Test func guessingSlowsUnknownTokensDownAndLocksNoneOut() async throws {
         let isKnown = Mutex(true)
         let caller = try Caller(
             FakeController { isKnown.withLock { $0 } ? Day.answer($0) : OperatorAnswer(refusal: .token, "no") }
         )
-        func guess(from peer: String) async -> Int {
-            await caller.ask("/status", headers: ["authorization": "Bearer \(Token().text)"], from: peer).status
+        func ask(with token: Token = Token(), from peer: String = "192.0.2.1") async -> String {
+            let start = caller.time.now.instant
+            let reply = await caller.ask("/status", headers: ["authorization": "Bearer \(token.text)"], from: peer)
+            return "\(reply.status) after \((caller.time.now.instant - start).text)"
         }
-        #expect(await caller.ask("/status").status == 200)
+        #expect(await ask(with: caller.token) == "200 after 0s")
         isKnown.withLock { $0 = false }
-        for _ in 1...10 { #expect(await guess(from: "192.0.2.1") == 401) }
-        #expect(await [guess(from: "192.0.2.1"), guess(from: "192.0.2.2")] == [429, 401])
+        for _ in 1...10 { #expect(await ask() == "401 after 0s") }
+        #expect(await [ask(), ask(from: "192.0.2.2")] == ["401 after 250ms", "401 after 0s"])
         isKnown.withLock { $0 = true }
-        #expect(await caller.ask("/status").status == 200)
+        #expect(await [ask(), ask(with: caller.token)] == ["200 after 250ms", "200 after 0s"])
         caller.time.advance(by: .seconds(60))
-        #expect(await guess(from: "192.0.2.1") == 200)
+        #expect(await ask() == "200 after 0s")
     }
 
-    @Test func aTokenThatHasEndedKeepsNoOtherOut() async throws {
-        let caller = try Caller(FakeController { _ in OperatorAnswer(refusal: .token, "it has ended") })
-        for _ in 1...20 { #expect(await caller.ask("/status").status == 401) }
-        #expect(await caller.ask("/status", headers: ["authorization": "Bearer \(Token().text)"]).status != 429)
+    @Test func delaysGrowWithTheQueueUpToALimit() async {
+        let throttle = TokenThrottle(time: ManualTime())
+        for _ in 1...10 { await throttle.note(401, for: Token(), from: "proxy") }
+        var delays: [Duration] = []
+        for _ in 1...100 { delays.append(await throttle.delay(for: Token(), from: "proxy")) }
+        #expect(delays.prefix(2) == [.milliseconds(250), .milliseconds(500)] && delays.max() == .seconds(4))
+    }
+
+    @Test func oneTokenThatHasEndedDelaysNoOther() async {
+        let (throttle, ended) = (TokenThrottle(time: ManualTime()), Token())
+        for _ in 1...20 { await throttle.note(401, for: ended, from: "proxy") }
+        #expect(await throttle.delay(for: Token(), from: "proxy") == .zero)
     }
 
     @Test func aYesDoesNotGoOutAfterItsCallerMayHaveBeenAnswered() async throws {
@@ -272,6 +282,35 @@ struct APITests {
     @Test func aReaderBeyondTheEndOfTheJournalIsTold() async throws {
         let reply = try await Caller(Day.controller()).ask("/events", headers: ["last-event-id": "999999"])
         #expect(reply.status == 404 && reply.body.contains("the journal ends at"))
+    }
+
+    @Test(arguments: ["9007199254740993", "9223372036854775808", "18446744073709551616", "-1", "seven"])
+    func aLastEventIDThatIsNoPositionReachesNoController(id: String) async throws {
+        let controller = Day.controller()
+        let reply = try await Caller(controller).ask("/events?after=1", headers: ["last-event-id": id])
+        #expect(reply.status == 400 && reply.body.contains("Last-Event-ID must be") && controller.asked.isEmpty)
+    }
+
+    /// A controller rejects the connection of a server whose certificate is revoked.
+    @Test(arguments: [(PortError.Code.rejected, true), (.unavailable, false), (.outcomeUnknown, false)])
+    func aStreamOutlastsOnlyAnOutage(code: PortError.Code, ends: Bool) async throws {
+        let isWell = Mutex(true)
+        let controller = FakeController { command throws(PortError) in
+            guard isWell.withLock({ $0 }) else { throw PortError(code, "the reason") }
+            return Day.answer(command)
+        }
+        let more = try #require(try await Caller(controller).ask("/events").more)
+        isWell.withLock { $0 = false }
+        #expect(await more()?.contains(/event: trouble\n.*the reason/) == true)
+        #expect(await (more() == nil) == ends)
+    }
+
+    @Test(arguments: [(RequestFault.bodyTooLarge(limit: 9), 413), (.headTooLarge(limit: 9), 431), (.malformed, 400)])
+    func whatTheWebServerRefusesIsAProblemToo(fault: RequestFault, status: Int) throws {
+        let reply = PageReply(refusing: fault)
+        let body = try JSONDecoder().decode(JSON.self, from: Data(reply.body.utf8))
+        #expect(reply.status == status && reply.type == "application/problem+json")
+        #expect(body["status"] == .integer(status) && body["detail"] == .text(fault.description))
     }
 
     /// Programs rely on it: a change shows here.

@@ -1,6 +1,7 @@
 import Domain
 import Foundation
 import OperatorAPI
+import Ports
 
 /// Answers programs: finds the route, reads the request, and passes it to the controllers in the name of its token.
 ///
@@ -9,22 +10,18 @@ final class API: Sendable {
     private let cluster: Cluster
     private let environment: CommandEnvironment
     private let courier: Courier
-    private let guesses: Guesses
+    private let throttle: TokenThrottle
     private let streams = StreamCount()
 
     init(_ cluster: Cluster, in environment: CommandEnvironment) {
         (self.cluster, self.environment) = (cluster, environment)
-        (courier, guesses) = (Courier(environment), Guesses(time: environment.time))
+        (courier, throttle) = (Courier(environment), TokenThrottle(time: environment.time))
     }
 
     static func isAsked(by request: PageRequest) -> Bool { ["v1", "problems"].contains(request.path.first) }
 
     func answer(_ request: PageRequest) async -> PageReply {
-        var reply: PageReply
-        do throws(Problem) { reply = try await route(request) } catch { reply = error.reply }
-        reply.headers["content-security-policy"] = "default-src 'none'; frame-ancestors 'none'; sandbox"
-        reply.headers["x-content-type-options"] = "nosniff"
-        return reply
+        do throws(Problem) { return try await route(request).inert } catch { return error.reply.inert }
     }
 
     private func route(_ request: PageRequest) async throws(Problem) -> PageReply {
@@ -38,11 +35,10 @@ final class API: Sendable {
             throw Self.missing(request, besides: fitting)
         }
         let token = try Self.token(in: request)
-        guard await guesses.admits(token, from: request.peer) else {
-            throw Problem(.tooMany, "too many wrong tokens have come from \(request.peer): wait a minute")
-        }
         let work = try Self.work(of: route, for: request)
         let key = work.command.takesKey ? try Self.key(in: request) : nil
+        let delay = await throttle.delay(for: token, from: request.peer)
+        if delay > .zero { try? await environment.wait(delay) }
         let deadline = environment.time.now.instant + Courier.patience
         let visitor = Route.Visitor(
             cluster: Cluster(cluster, for: Cluster.Program(token: token.text, key: key, deadline: deadline)),
@@ -51,7 +47,7 @@ final class API: Sendable {
             courier: courier
         )
         var reply = await courier.deliver(work, for: visitor, until: deadline)
-        await guesses.note(reply.status, for: token, from: request.peer)
+        await throttle.note(reply.status, for: token, from: request.peer)
         reply.headers["idempotency-key"] = key
         return try streams.counting(reply)
     }
@@ -104,7 +100,8 @@ final class API: Sendable {
             throw Problem(.usage, "a field stands twice in the URL: leave one out")
         }
         let inPath = route.fields(in: Array(request.path.dropFirst())) ?? [:]
-        let texts = inPath.merging(request.query.map { ($0.name, $0.value) }) { first, _ in first }
+        var texts = inPath.merging(request.query.map { ($0.name, $0.value) }) { first, _ in first }
+        if case .events = route.output { try EventStream.resume(&texts, by: request.headers) }
         do throws(CommandFailure) { return try route.work(Input(texts: texts, body: body)) } catch {
             throw Problem(.usage, error.message)
         }
@@ -121,6 +118,27 @@ final class API: Sendable {
             throw Problem(.usage, #"the body must be one JSON object, such as {"reason": "INC-7"}"#)
         }
         return fields
+    }
+}
+
+extension PageReply {
+    /// The answer to a request that the web server has refused.
+    package init(refusing fault: RequestFault) {
+        let kind: Problem.Kind =
+            switch fault {
+            case .bodyTooLarge: .bodyTooLarge
+            case .headTooLarge: .headTooLarge
+            case .malformed: .usage
+            }
+        self = Problem(kind, fault.description).reply.inert
+    }
+
+    /// The same, of which a browser runs nothing.
+    fileprivate var inert: PageReply {
+        var reply = self
+        reply.headers["content-security-policy"] = "default-src 'none'; frame-ancestors 'none'; sandbox"
+        reply.headers["x-content-type-options"] = "nosniff"
+        return reply
     }
 }
 

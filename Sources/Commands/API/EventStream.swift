@@ -15,10 +15,9 @@ actor EventStream {
         commandLine: nil,
         output: .events
     ) { input throws(CommandFailure) in
-        let after = try input.maybe(.number("after", "The last position that you have; by default the present end."))
+        let after = try input.maybe(afterField)
         return Route.Work(command: .controllers) { visitor throws(CommandFailure) in
-            let told = visitor.headers["last-event-id"].flatMap { UInt64($0) } ?? after.map { UInt64($0) }
-            let position = try await start(at: told.map { JournalPosition($0) }, of: visitor.cluster)
+            let position = try await start(at: after.map { JournalPosition(UInt64($0)) }, of: visitor.cluster)
             let stream = EventStream(after: position, for: visitor)
             let first = "retry: 2000\nid: \(position)\n" + beat(at: position)
             return PageReply(status: 200, type: "text/event-stream", headers: ["x-accel-buffering": "no"], body: first)
@@ -26,6 +25,20 @@ actor EventStream {
                 await stream.next()
             }
         }
+    }
+
+    private static let afterField = Field.number(
+        "after",
+        "The last position that you have; by default the present end."
+    )
+
+    /// Puts `Last-Event-ID` in the place of the field `after`, whose rules it has to keep too.
+    static func resume(_ fields: inout [String: String], by headers: [String: String]) throws(Problem) {
+        guard let id = headers["last-event-id"], !id.isEmpty else { return }
+        guard Int(id).flatMap({ afterField.read(.integer($0)) }) != nil else {
+            throw Problem(.usage, "Last-Event-ID must be the id of an event: \(afterField.about.rule)")
+        }
+        fields[afterField.about.name] = id
     }
 
     private let visitor: Route.Visitor
@@ -70,7 +83,8 @@ actor EventStream {
             (position, isBehind) = (last.position, records.count == Self.mostAtOnce)
             return text + Self.event("changed", try JSONText.line(of: records.flatMap(\.event.paths).unique))
         } catch {
-            isOver = error.outcome == .refused
+            // Only an outage passes by itself. A token that has ended, or this server's revoked certificate, does not.
+            isOver = Problem(error, of: .controllers).kind != .noQuorum
             return Self.event("trouble", (try? JSONText.line(of: ["detail": error.message])) ?? "{}")
         }
     }

@@ -42,7 +42,7 @@ struct OpenAPI {
         }
         let role = command.map { "Needs the role \($0.needs.rawValue)." }
         let words = [role, route.commandLine.map { "Like `holdfast \($0)`." }].compactMap(\.self)
-        let refusals = Self.problems.keys.filter { isPost || !["409", "415", "504"].contains($0) }
+        let refusals = Self.problems.keys.filter { isPost || !["409", "413", "415", "504"].contains($0) }
         let responses = JSON.object(try successes(of: route.output))
             .adding(Dictionary(refusals.map { ($0, ["$ref": "#/components/responses/\($0)"]) }) { $1 })
         let operation: JSON = [

@@ -13,6 +13,8 @@ struct Problem: Error, Sendable {
         case notApplicable = "not-applicable"
         case changed
         case keyReused = "key-reused"
+        case bodyTooLarge = "body-too-large"
+        case headTooLarge = "headers-too-large"
         case mediaType = "media-type"
         case tooMany = "too-many"
         case failed
@@ -40,6 +42,8 @@ struct Problem: Error, Sendable {
                     409, "The key belongs to another order",
                     "This request has done nothing. Give each order a key of its own."
                 )
+            case .bodyTooLarge: (413, "The body is too large", "Nothing was done. The detail has the limit.")
+            case .headTooLarge: (431, "The headers are too large", "Nothing was done. The detail has the limit.")
             case .mediaType: (415, "The body must be JSON", "Send Content-Type: application/json.")
             case .tooMany: (429, "Too many", "Try again after the seconds of Retry-After.")
             case .failed:
