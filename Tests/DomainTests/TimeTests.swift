@@ -16,6 +16,7 @@ struct TimeTests {
 
     @Test(arguments: [
         "", "2026-11-23", "2026-02-30T00:00:00.000Z", "2026-11-23T08:15:02Z", "2026-11-23T08:15:02.250+01:00",
+        "9223372036854775807-01-01T00:00:00.000Z", "2026-11-23T9223372036854775807:15:02.250Z",
     ])
     func otherFormsOfTimeAreRefused(text: String) {
         #expect(Timestamp(text) == nil)

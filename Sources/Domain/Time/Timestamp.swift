@@ -37,12 +37,17 @@ extension Timestamp: CustomStringConvertible {
     package init?(_ text: some StringProtocol) {
         let fields = text.split(whereSeparator: { "-T:.Z".contains($0) }).map { Int64($0) }
         let numbers = fields.compactMap { $0 }
-        guard numbers.count == 7, fields.count == 7 else { return nil }
+        guard numbers.count == 7, fields.count == 7, numbers[0] <= Self.lastYear,
+            numbers.dropFirst().allSatisfy({ $0 < 1000 })
+        else { return nil }
         let days = CivilDate(year: numbers[0], month: numbers[1], day: numbers[2]).daysSince1970
         let seconds = days * 86_400 + numbers[3] * 3600 + numbers[4] * 60 + numbers[5]
         self.init(milliseconds: seconds * 1000 + numbers[6])
         guard description == text else { return nil }
     }
+
+    /// Milliseconds of later years would overflow.
+    private static let lastYear: Int64 = 290_000_000
 
     /// Reads what people write, such as `2026-11-23T08:15:02Z`: the milliseconds may be left out.
     package init?(written text: String) {
