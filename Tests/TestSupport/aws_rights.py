@@ -61,6 +61,8 @@ def needs(request: Request) -> list[tuple[str, str]]:
             return [(action, f"{here}:alarm:{given['AlarmName']}")]
         case "route53" if action in ("GetHostedZone", "ListResourceRecordSets", "ChangeResourceRecordSets"):
             return [(action, f"arn:aws:route53:::hostedzone/{given.get('HostedZoneId') or given['Id']}")]
+        case "route53" if "HealthCheckId" in given:
+            return [(action, f"arn:aws:route53:::healthcheck/{given['HealthCheckId']}")]
     return [(action, "*")]
 
 

@@ -1,6 +1,6 @@
 """Health checks of Route 53 that follow alarms of CloudWatch, and what its name servers answer by them. Moto has neither.
 
-An alarm's minute lasts three seconds here.
+An alarm's minute lasts three seconds here. A new health check needs as long again until it follows its alarm.
 """
 import time
 from typing import Any
@@ -22,6 +22,8 @@ class Steering:
         self.highest: dict[tuple[str, int], float] = {}
         self.checks: dict[str, dict[str, Any]] = {}
         self.last_known: dict[str, bool] = {}
+        #: When each health check has first found its alarm with data.
+        self.first_data: dict[str, float] = {}
 
     def answer(self, request: Request) -> str | None:
         """None for what is left to moto."""
@@ -34,6 +36,10 @@ class Steering:
         elif request.operation == "CreateHealthCheck":
             self.checks[given["CallerReference"]] = given["HealthCheckConfig"]
             return f"<CreateHealthCheckResponse>{self.shown(given['CallerReference'])}</CreateHealthCheckResponse>"
+        elif request.operation == "GetHealthCheckStatus":
+            status = "Success: the alarm is off" if self.is_healthy(given["HealthCheckId"]) else "Failure: the alarm is on, or has no data"
+            report = f"<HealthCheckObservation><StatusReport><Status>{status}</Status></StatusReport></HealthCheckObservation>"
+            return f"<GetHealthCheckStatusResponse><HealthCheckObservations>{report * 2}</HealthCheckObservations></GetHealthCheckStatusResponse>"
         elif request.operation == "ListHealthChecks":
             # One on each page.
             rest = [name for name in sorted(self.checks) if name >= given.get("Marker", "")]
@@ -59,7 +65,7 @@ class Steering:
     def is_healthy(self, name: str) -> bool:
         check = self.checks[name]
         alarm = self.evaluate(check["AlarmIdentifier"]["Region"]).get(check["AlarmIdentifier"]["Name"])
-        if alarm and alarm.state_value != "INSUFFICIENT_DATA":
+        if alarm and alarm.state_value != "INSUFFICIENT_DATA" and time.time() >= self.first_data.setdefault(name, time.time()) + PERIOD:
             self.last_known[name] = alarm.state_value == "OK"
         elif check["InsufficientDataHealthStatus"] != "LastKnownStatus":
             return bool(check["InsufficientDataHealthStatus"] == "Healthy")

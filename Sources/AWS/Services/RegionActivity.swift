@@ -97,6 +97,16 @@ extension Route53 {
         return post("/healthcheck", "CreateHealthCheckRequest", content)
     }
 
+    package func status(ofHealthCheck id: String) -> AWSRequest { request("/healthcheck/\(id)/status") }
+
+    /// Whether the health check is healthy; `nil` unless there are reports of Route 53's checkers, and all say the same.
+    /// A report is a sentence that begins with `Success` or `Failure`.
+    package static func isHealthy(in answer: [UInt8]) -> Bool? {
+        let observations = XMLNode(answer)?.first("HealthCheckObservations")?.all("HealthCheckObservation") ?? []
+        let verdicts = Set(observations.map { $0.first("StatusReport")?["Status"]?.prefix(before: ":") })
+        return verdicts == ["Success"] ? true : verdicts == ["Failure"] ? false : nil
+    }
+
     /// Those of either answer that follow an alarm, by their ids, and where the next page begins; `nil` for anything else.
     package static func healthChecks(in answer: [UInt8]) -> (found: [String: AlarmHealthCheck], next: String?)? {
         guard let answer = XMLNode(answer) else { return nil }

@@ -65,6 +65,7 @@ extension AccessPolicy {
             )
             guard group.isSteered else { continue }
             policy.allow("route53", ["ListHealthChecks", "CreateHealthCheck"], on: "*")
+            policy.allow("route53", ["GetHealthCheckStatus"], on: "arn:aws:route53:::healthcheck/*")
             // Route 53 reads the alarm with the rights of who makes the health check.
             policy.allow("cloudwatch", ["DescribeAlarms"], on: "*")
             policy.allow(

@@ -61,9 +61,9 @@ import Testing
         try await say(["us-east-1": true, "us-west-2": false], in: zone) {
             (try? await steering.adopt(under: token, override: nil)) != nil
         }
+        #expect(try leads(zone, to: "192.0.2.1"), "from the first moment, although the health checks are new")
         let adopted = try zone.sets
         #expect(try await steering.defects().isEmpty)
-        #expect(try leads(zone, to: "192.0.2.1"))
         // The east is lost.
         try await say(["us-west-2": true], in: zone) { try leads(zone, to: "198.51.100.7") }
         try await say(["us-east-1": true, "us-west-2": false], in: zone) { try leads(zone, to: "192.0.2.1") }

@@ -54,11 +54,24 @@ struct Route53Steering: DNSSteering {
     func adopt(under token: DNSToken, override: DNSFingerprint?) async throws(PortError) {
         let standing = try await provider.records(at: ids)
         try requirePlace(in: standing, under: token, override)
+        // Alarms and health checks are made first, so that both get their data during one wait.
+        for region in regions { _ = try await askCloudWatch(in: region, activity(in: region).makingAlarm) }
+        let sides = try await sides(withPrimary: token.region)
+        try await requireAlarms(showing: token.region)
+        try await requireStatus(of: sides)
+        let (old, new) = (sets(in: standing), sides.flatMap(sets(of:)))
+        let change = provider.service.change(in: try await provider.zone(), deleting: old, creating: new)
+        remember { $0 = Memory() }
+        if let refusal = try await provider.send(change, of: []) {
+            throw PortError(.rejected, "Route 53: \(refusal.failure.message)")
+        }
+    }
+
+    private func requireAlarms(showing active: RegionID) async throws(PortError) {
         var waiting: [String] = []
         for region in regions {
-            _ = try await askCloudWatch(in: region, activity(in: region).makingAlarm)
             // An alarm without data would lead customers astray.
-            if try await alarmState(in: region) != (region == token.region ? .ok : .on) { waiting.append("\(region)") }
+            if try await alarmState(in: region) != (region == active ? .ok : .on) { waiting.append("\(region)") }
         }
         guard waiting.isEmpty else {
             let words =
@@ -68,22 +81,33 @@ struct Route53Steering: DNSSteering {
                 "\(words): try again in two minutes, or see their check steering in holdfast agents"
             )
         }
+    }
+
+    /// Until it has read its alarm, a new health check of the primary is unhealthy and one of the secondary is healthy. Records that
+    /// followed them would lead customers to the standby.
+    private func requireStatus(of sides: [RecordSet.Failover]) async throws(PortError) {
+        for side in sides {
+            let answer = try await provider.ask(provider.service.status(ofHealthCheck: side.healthCheck))
+            guard Route53.isHealthy(in: answer) == side.isPrimary else {
+                let check = "the health check \(side.healthCheck) of \(side.name) does not follow its alarm yet"
+                throw PortError(.unavailable, "\(check), and no record was changed: try again in a minute")
+            }
+        }
+    }
+
+    /// Each with its health check, which is made if there is none.
+    private func sides(withPrimary primary: RegionID) async throws(PortError) -> [RecordSet.Failover] {
         let known = try await healthChecks()
         var sides: [RecordSet.Failover] = []
         for region in regions {
-            let wanted = healthCheck(of: region, isPrimary: region == token.region)
+            let wanted = healthCheck(of: region, isPrimary: region == primary)
             var id = known.filter { $0.value == wanted }.keys.min()
             if id == nil { id = try await create(wanted) }
             sides.append(
-                RecordSet.Failover(named: "\(region)", isPrimary: region == token.region, healthCheck: id ?? "")
+                RecordSet.Failover(named: "\(region)", isPrimary: region == primary, healthCheck: id ?? "")
             )
         }
-        let (old, new) = (sets(in: standing), sides.flatMap(sets(of:)))
-        let change = provider.service.change(in: try await provider.zone(), deleting: old, creating: new)
-        remember { $0 = Memory() }
-        if let refusal = try await provider.send(change, of: []) {
-            throw PortError(.rejected, "Route 53: \(refusal.failure.message)")
-        }
+        return sides
     }
 
     /// Only a person replaces the rules and tokens of others, or a token that is newer than ours.
