@@ -80,7 +80,10 @@ extension DNSZoneModel {
     private func snapshot(of key: DNSRecordKey) throws(PortError) -> DNSRecordSnapshot {
         let (owner, tokenName) = try place(of: key)
         if key.type != .cname, sets[SetName(owner: owner, type: .cname)] != nil {
-            throw PortError(.rejected, "\(owner) is a CNAME, not what the plan says")
+            throw PortError(
+                .rejected,
+                "\(owner) is a CNAME, and a CNAME must stand alone: delete that record, then try again"
+            )
         }
         let set = sets[SetName(owner: owner, type: key.type)]
         return DNSRecordSnapshot(key: key, values: set?.values ?? [], ttl: set?.ttl, token: tokens[tokenName])

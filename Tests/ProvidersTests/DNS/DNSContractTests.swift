@@ -132,6 +132,7 @@ import Testing
 
         let reading = await failure { () async throws(PortError) in _ = try await provider.read([key]) }
         #expect(reading?.code == .rejected)
+        #expect(reading?.message.hasSuffix("a CNAME must stand alone: delete that record, then try again") == true)
         let blind = DNSRecordSnapshot(key: key, values: [], ttl: nil, token: nil)
         let writing = await failure { () async throws(PortError) in
             try await provider.replace([blind.change(to: ["198.51.100.7"], epoch: 2)])

@@ -36,7 +36,9 @@ extension RFC2136Provider {
         do throws(PortError) {
             let id = try DNSRecordSetID(record, in: settings.zone)
             let set = try await recordSet(id.name, id.type, at: server, key: key, passing: .rejected)
-            if let error = set.aliasError(id.name, at: server) { throw error }
+            guard set.aliasInstead == nil else {
+                throw PortError(.rejected, "\(id.name) is a CNAME at DNS server \(server), not what the plan says")
+            }
             return .success(set.values)
         } catch {
             return .failure(error)
@@ -130,7 +132,7 @@ extension RFC2136Provider {
         }
         let records = reply.message.answers.filter { $0.name == name && $0.recordClass == .internet }
         var set = DNSRecordSet(records.filter { $0.type == type })
-        set.isAliasInstead = type != .cname && records.contains { $0.type == .cname }
+        if type != .cname { set.aliasInstead = DNSRecordSet(records.filter { $0.type == .cname }).values.first }
         return set
     }
 
@@ -159,8 +161,8 @@ private struct DNSRecordSet {
     /// Canonical and sorted; without texts.
     var values: [String] = []
     var texts: [[[UInt8]]] = []
-    /// There is a CNAME and not what was asked for.
-    var isAliasInstead = false
+    /// The target of a CNAME that is there instead of what was asked for.
+    var aliasInstead: String?
     /// Seconds.
     var ttl: UInt32?
 
@@ -177,12 +179,14 @@ private struct DNSRecordSet {
         values.sort()
     }
 
-    var isEmpty: Bool { values.isEmpty && texts.isEmpty && !isAliasInstead }
+    var isEmpty: Bool { values.isEmpty && texts.isEmpty && aliasInstead == nil }
     var text: String? { texts.isEmpty ? nil : DNSTokenText(strings: texts).text }
 
     func aliasError(_ name: DNSName, at server: DNSServerAddress) -> PortError? {
-        isAliasInstead
-            ? PortError(.rejected, "\(name) is a CNAME at DNS server \(server), not what the plan says") : nil
+        aliasInstead.map { target in
+            let record = "\(name) is a CNAME of \(target) at DNS server \(server)"
+            return PortError(.rejected, "\(record), and a CNAME must stand alone: delete that record, then try again")
+        }
     }
 }
 

@@ -176,13 +176,18 @@ struct Route53Records {
             return
                 "\(other.name) \(other.type) is an alias of \(alias.name) in Route 53, which is no host: leave it out of the plan"
         }
+        guard sets(at: id.tokenName, "CNAME").isEmpty else { return Self.cnameObstacle(at: id.tokenName) }
         guard type != .cname else {
             let other = sets[id.name]?.first { Self.leadingTypes.contains($0.type) }
             return other.map { other in
                 "\(id.name) has a record \(other.type) in Route 53, and a CNAME must stand alone: delete that record, then try again"
             }
         }
-        return sets(at: id.name, "CNAME").isEmpty ? nil : "\(id.name) is a CNAME in Route 53, not what the plan says"
+        return sets(at: id.name, "CNAME").isEmpty ? nil : Self.cnameObstacle(at: id.name)
+    }
+
+    private static func cnameObstacle(at name: DNSName) -> String {
+        "\(name) is a CNAME in Route 53, and a CNAME must stand alone: delete that record, then try again"
     }
 
     /// The types by which clients find a server.
