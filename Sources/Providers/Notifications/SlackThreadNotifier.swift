@@ -42,8 +42,7 @@ struct SlackThreadNotifier: Notifier {
     func deliver(_ notification: Domain.Notification) async throws(PortError) {
         let subject = notification.incident?.rawValue ?? notification.deduplicationKey
         let own = "\(notification.severity.rawValue) \(notification.at) \(notification.title)"
-        let history = try await ask("conversations.history?channel=\(channel)&limit=200&include_all_metadata=true")
-        var first = history.messages?.first { $0.metadata?.payload?.subject == subject }
+        var first = try await firstMessage(about: subject, isUrgent: notification.severity == .page)
         // Trouble without an incident may come again: then it is a thread of its own.
         if notification.incident == nil, notification.severity == .page,
             first?.metadata?.payload?.last?.hasPrefix(Domain.Notification.Severity.resolved.rawValue) == true
@@ -71,6 +70,25 @@ struct SlackThreadNotifier: Notifier {
             // Slack lets only the app that wrote a message change it, and some teams only for a while. The thread has the news.
             guard error.code == .rejected else { throw error }
         }
+    }
+
+    /// Searches the channel from its newest message back. Most pages begin a thread, so their search finds nothing: it is short, and
+    /// Slack's rate limit for reading does not hold them up.
+    private func firstMessage(about subject: String, isUrgent: Bool) async throws(PortError) -> Answer.Message? {
+        var query = "limit=\(Self.firstBatch)"
+        for _ in 0...(isUrgent ? 1 : Self.mostLaterBatches) {
+            let history: Answer
+            do throws(PortError) {
+                history = try await ask("conversations.history?channel=\(channel)&\(query)&include_all_metadata=true")
+            } catch {
+                guard isUrgent, error.code != .rejected else { throw error }
+                return nil
+            }
+            if let found = history.messages?.first(where: { $0.metadata?.payload?.subject == subject }) { return found }
+            guard let cursor = history.paging?.cursor, !cursor.isEmpty else { break }
+            query = "limit=\(Self.laterBatch)&cursor=\(PercentEncoding.encode(cursor))"
+        }
+        return nil
     }
 
     /// - Parameters:
@@ -174,13 +192,31 @@ struct SlackThreadNotifier: Notifier {
             }
         }
 
+        struct Paging: Decodable {
+            /// Empty after the oldest message.
+            let cursor: String?
+
+            private enum CodingKeys: String, CodingKey { case cursor = "next_cursor" }
+        }
+
         let ok: Bool
         let error: String?
         let messages: [Message]?
+        let paging: Paging?
+
+        private enum CodingKeys: String, CodingKey {
+            case ok, error, messages
+            case paging = "response_metadata"
+        }
     }
 
-    /// 200 messages with their blocks.
-    private static let longestAnswer = 8 << 20
+    private static let firstBatch = 200
+    /// The most that Slack gives at once.
+    private static let laterBatch = 999
+    /// Slack allows about 50 such requests a minute.
+    private static let mostLaterBatches = 10
+    /// A batch of messages with their blocks.
+    private static let longestAnswer = 32 << 20
 }
 
 /// What services have taken of deliveries that are not complete yet, so that another try does not repeat it.

@@ -20,6 +20,21 @@ struct SlackThreadTests {
 
         init(refusal: String? = nil) { self.refusal = refusal }
 
+        func addMessagesOfOthers(_ count: Int) {
+            kept.withLockedValue { $0 = (0..<count).map { ["ts": .text("\($0).1")] } + $0 }
+        }
+
+        private static func history(of messages: [Parameters], _ uri: String) -> String {
+            let query = URLComponents(string: uri)?.queryItems ?? []
+            func value(_ name: String) -> String? { query.first { $0.name == name }?.value }
+            let start = value("cursor").flatMap { Int($0.trimmingPrefix("next=")) } ?? 0
+            let roots = messages.filter { $0["thread_ts"] == nil }.dropFirst(start)
+            let batch = Array(roots.prefix(min(value("limit").flatMap { Int($0) } ?? 100, 999)))
+            let text = (try? JSONEncoder().encode(batch)).map { String(decoding: $0, as: UTF8.self) } ?? "[]"
+            let cursor = batch.count < roots.count ? "next=\(start + batch.count)" : ""
+            return #"{"ok": true, "messages": \#(text), "response_metadata": {"next_cursor": "\#(cursor)"}}"#
+        }
+
         func answer(_ delivery: WebhookReceiver.Delivery) -> (HTTPResponseStatus, HTTPHeaders, String)? {
             guard delivery.head.headers["authorization"] == ["Bearer xoxb-1"] else {
                 return (.ok, [:], #"{"ok": false, "error": "invalid_auth"}"#)
@@ -39,10 +54,7 @@ struct SlackThreadTests {
                         return (.ok, [:], #"{"ok": false, "error": "message_not_found"}"#)
                     }
                     messages[index].merge(question) { $1 }
-                case _:
-                    let roots = messages.filter { $0["thread_ts"] == nil }
-                    let text = (try? JSONEncoder().encode(roots)).map { String(decoding: $0, as: UTF8.self) } ?? "[]"
-                    return (.ok, [:], #"{"ok": true, "messages": \#(text)}"#)
+                case let uri: return (.ok, [:], Self.history(of: messages, uri))
                 }
                 return (.ok, [:], #"{"ok": true}"#)
             }
@@ -93,6 +105,29 @@ struct SlackThreadTests {
             "\($0["thread_ts"]?.scalarText ?? "–") \($0["text"]?.scalarText ?? "")"
         }
         #expect(lines == ["– ✅ east is back", "0.5 👀 seen by ann", "– 🚨 west failed", "0.5 ✅ east is back"])
+    }
+
+    @Test func anotherControllerFindsTheThreadInABusyChannel() async throws {
+        let (slack, scratch) = (Slack(), try Scratch())
+        let receiver = try await WebhookReceiver { slack.answer($0) }
+        try await Self.notifier(receiver.port, scratch).deliver(Self.notification("east failed", .page))
+        slack.addMessagesOfOthers(1500)
+        try await Self.notifier(receiver.port, scratch).deliver(Self.notification("east is back", .resolved))
+        try await receiver.stop()
+        #expect(slack.messages.last?["text"] == "✅ east is back" && slack.messages.first?["thread_ts"] == "0.5")
+    }
+
+    @Test(arguments: [(false, 2), (true, 1)])
+    func neitherALongHistoryNorItsRateLimitHoldsAPageUp(isLimited: Bool, reads: Int) async throws {
+        let (slack, scratch) = (Slack(), try Scratch())
+        slack.addMessagesOfOthers(1500)
+        let receiver = try await WebhookReceiver {
+            isLimited && $0.head.method == .GET ? (.tooManyRequests, [:], "") : slack.answer($0)
+        }
+        try await Self.notifier(receiver.port, scratch).deliver(Self.notification("east failed", .page))
+        try await receiver.stop()
+        #expect(slack.messages.first?["text"] == "🚨 east failed")
+        #expect(receiver.deliveries.count { $0.head.method == .GET } == reads)
     }
 
     /// Only the app that wrote a message may change it, and Slack may ask for a pause.
