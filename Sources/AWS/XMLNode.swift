@@ -1,3 +1,5 @@
+import Domain
+
 /// An element of the plain XML in answers of AWS: text or other elements. Attributes are ignored.
 struct XMLNode: Hashable, CustomStringConvertible {
     var name: String
@@ -61,7 +63,7 @@ struct XMLNode: Hashable, CustomStringConvertible {
 
     /// A text as the content of an element.
     static func escape(_ text: String) -> String {
-        text.replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;")
+        text.escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;"])
     }
 
     private static func unescape(_ text: [UInt8]) -> String {

@@ -66,14 +66,15 @@ struct Proxy: Hashable, Sendable {
     /// Parses `http://USER:PASSWORD@HOST:PORT`; everything except the host is optional.
     init?(_ text: String) {
         let parts = text.components(separatedBy: "://")
-        let authority = (parts.last ?? "").prefix { !"/?#".contains($0) }
-        let place = authority.split(separator: "@").last ?? ""
+        let authority = (parts.last ?? "").prefix(before: "/?#")
+        let fields = authority.fields(separatedBy: "@")
+        let place = fields.last ?? ""
         guard parts.count == 1 || parts[0].lowercased() == "http", let url = WebURL("http://\(place)") else {
             return nil
         }
         host = url.host
         port = url.port
-        let user = PercentEncoding.decode(authority.dropLast(place.count + 1)) ?? ""
+        let user = PercentEncoding.decode(fields.dropLast().joined(separator: "@")) ?? ""
         authorization = user.isEmpty ? nil : Authorization.basic(user)
     }
 }

@@ -25,22 +25,22 @@ package struct WebURL: Hashable, Sendable {
         guard let (scheme, isEncrypted) = schemes.first(where: { text.lowercased().hasPrefix($0.0) }),
             text.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F })
         else { return nil }
-        let rest = text.dropFirst(scheme.count).prefix { $0 != "#" }
-        authority = String(rest.prefix { !"/?".contains($0) })
+        let rest = text.dropFirstScalars(scheme.count).prefix(before: "#")
+        authority = rest.prefix(before: "/?")
         guard let place = HostAndPort(authority) else { return nil }
-        let path = rest.dropFirst(authority.count)
+        let path = rest.dropFirstScalars(authority.unicodeScalars.count)
         self.text = text
         self.isEncrypted = isEncrypted
         host = place.host
         port = place.port ?? (isEncrypted ? 443 : 80)
-        target = (path.hasPrefix("/") ? "" : "/") + path.percentEncoded
+        target = (path.unicodeScalars.first == "/" ? "" : "/") + path.percentEncoded
     }
 }
 
-extension Substring {
+extension String {
     /// The same with letters outside ASCII as `%XY`, as browsers send them.
     fileprivate var percentEncoded: String {
-        guard !utf8.allSatisfy({ $0 < 0x80 }) else { return String(self) }
+        guard !utf8.allSatisfy({ $0 < 0x80 }) else { return self }
         return utf8.map { $0 < 0x80 ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]).uppercased() }.joined()
     }
 }

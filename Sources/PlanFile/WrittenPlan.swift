@@ -126,7 +126,7 @@ struct TextInsertion {
         guard case .scalar(let fileName, _) = name.content, !fileName.isEmpty,
             let gap = gap(for: part.tree.place, fileName, at: name.place)
         else { throw PortError(.rejected, "write the name of the file in one line, as in {file: outage.txt}") }
-        guard !fileName.hasPrefix("/"), !fileName.split(separator: "/").contains("..") else {
+        guard fileName.unicodeScalars.first != "/", !fileName.fields(separatedBy: "/").contains("..") else {
             throw PortError(.rejected, "\(fileName) is not below the directory of the plan; move it there")
         }
         let path = directory + fileName

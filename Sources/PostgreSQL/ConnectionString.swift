@@ -87,7 +87,7 @@ package struct ConnectionString: Hashable, Sendable {
 
     /// A value as connection strings have it.
     package static func quoted(_ value: String) -> String {
-        "'" + value.flatMap { $0 == "'" || $0 == "\\" ? ["\\", $0] : [$0] } + "'"
+        "'" + value.backslashing("'\\") + "'"
     }
 
     /// What libpq needs so that it looks up no names: it has no limit for that, and remembers nothing while a name server is silent.

@@ -1,3 +1,5 @@
+import Domain
+
 /// The settings that `ALTER SYSTEM` writes into `postgresql.auto.conf`. They override all other files, and the
 /// last line of a setting counts (PostgreSQL 15, 20.1.2).
 package struct SystemSettings: Hashable, Sendable {
@@ -76,12 +78,12 @@ package struct SystemSettings: Hashable, Sendable {
 
     /// As `ALTER SYSTEM` writes it.
     private static func line(_ name: String, _ value: String) -> String {
-        "\(name) = '\(value.replacing("\\", with: "\\\\").replacing("'", with: "''"))'"
+        "\(name) = '\(value.escaping(["\\": "\\\\", "'": "''", "\n": "\\n"]))'"
     }
 
     private static func name(of line: String) -> Substring { line.prefix { $0 != " " && $0 != "=" } }
 
     private static func value(of line: String) -> String {
-        String(line.drop { $0 != "'" }.dropFirst().dropLast())
+        line.fields(separatedBy: "'").dropFirst().dropLast().joined(separator: "'")
     }
 }

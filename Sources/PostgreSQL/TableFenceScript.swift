@@ -38,7 +38,7 @@ enum TableFenceScript {
         GRANT EXECUTE ON FUNCTION holdfast.server, holdfast.is_permitted, holdfast.watch, holdfast.guard TO PUBLIC;
         GRANT SELECT ON ALL TABLES IN SCHEMA holdfast TO PUBLIC;
         GRANT SELECT ON ALL SEQUENCES IN SCHEMA holdfast TO PUBLIC;
-        GRANT EXECUTE ON FUNCTION holdfast.permit, holdfast.close TO "\(role.replacing("\"", with: "\"\""))"
+        GRANT EXECUTE ON FUNCTION holdfast.permit, holdfast.close TO "\(role.escaping(["\"": "\"\""]))"
         """
     }
 
@@ -60,7 +60,7 @@ enum TableFenceScript {
     static let forSubscribers =
         "CREATE SCHEMA holdfast; CREATE TABLE holdfast.closed (holder bigint PRIMARY KEY, at timestamptz)"
 
-    static func quoted(_ text: String) -> String { "'" + text.replacing("'", with: "''") + "'" }
+    static func quoted(_ text: String) -> String { "'" + text.escaping(["'": "''"]) + "'" }
 
     /// The permission is in sequences, of which no transaction sees an old state, and which publications do not have. The tables are
     /// unlogged for the same reason. What a crash takes from `closed` is not missed: no order from before outlives it.

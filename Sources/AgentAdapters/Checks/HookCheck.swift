@@ -64,11 +64,10 @@ final class PluginOutput: Sendable {
         let text = String(decoding: bytes.withLock { $0 }, as: UTF8.self)
         let lines = text.split(whereSeparator: \.isNewline).map { String($0).asShown }
         var figures: [String: Double] = [:]
-        for line in lines {
-            guard let bar = line.firstIndex(of: "|") else { continue }
-            Self.read(line[line.index(after: bar)...], into: &figures)
+        for data in lines.flatMap({ $0.fields(separatedBy: "|", maxSplits: 1).dropFirst() }) {
+            Self.read(data[...], into: &figures)
         }
-        let first = lines.first.map { $0.prefix { $0 != "|" }.trimmed } ?? ""
+        let first = lines.first.map { $0.prefix(before: "|").trimmed } ?? ""
         return (String(first.prefix(Self.longestText)), figures)
     }
 

@@ -1,3 +1,4 @@
+import Domain
 import Glibc
 import Host
 import Ports
@@ -94,7 +95,7 @@ struct Assignment {
     let isWhole: Bool
     private let before: Substring
     private let after: Substring
-    private let quote: Character?
+    private let quote: Unicode.Scalar?
 
     /// `nil` for a line that does not set the key.
     init?(_ line: String, of key: String) {
@@ -102,17 +103,19 @@ struct Assignment {
         if rest.hasPrefix("export ") { rest = rest.dropFirst(7).drop(while: \.isWhitespace) }
         guard rest.hasPrefix(key) else { return nil }
         rest = rest.dropFirst(key.count).drop(while: \.isWhitespace)
-        guard rest.first == "=" else { return nil }
-        rest = rest.dropFirst().drop(while: \.isWhitespace)
-        if let quote = rest.first, quote == "\"" || quote == "'", let end = rest.dropFirst().firstIndex(of: quote) {
-            self.quote = quote
-            value = String(rest[rest.index(after: rest.startIndex)..<end])
-            before = line[...rest.startIndex]
-            after = rest[end...]
-            isWhole = after.dropFirst().wholeMatch(of: /\s*(#.*)?\s*/) != nil
+        guard rest.unicodeScalars.first == "=" else { return nil }
+        let scalars = rest.unicodeScalars.dropFirst().drop(while: \.properties.isWhitespace)
+        rest = Substring(scalars)
+        let (opening, inside) = (scalars.first.flatMap { $0 == "\"" || $0 == "'" ? $0 : nil }, scalars.dropFirst())
+        if let opening, let end = inside.firstIndex(of: opening) {
+            quote = opening
+            value = String(Substring(inside[..<end]))
+            before = Substring(line.unicodeScalars[..<inside.startIndex])
+            after = Substring(inside[end...])
+            isWhole = after.dropFirstScalars(1).wholeMatch(of: /\s*(#.*)?\s*/) != nil
         } else {
             quote = nil
-            isWhole = rest.first != "\"" && rest.first != "'"
+            isWhole = opening == nil
             let end = rest.firstRange(of: /\s+(#.*)?$/)?.lowerBound ?? rest.endIndex
             value = String(rest[..<end])
             before = line[..<rest.startIndex]
@@ -129,7 +132,7 @@ struct Assignment {
             case "\""?: "\"\\$`"
             case _: " \t\"'\\$`#&;|<>()"
             }
-        return value.contains(where: { special.contains($0) }) ? nil : "\(before)\(value)\(after)"
+        return value.contains(anyOf: special) ? nil : "\(before)\(value)\(after)"
     }
 
     /// The variable that a single line sets, in the usual capitals; connection strings begin with small letters.

@@ -1,4 +1,5 @@
 import Cryptography
+import Domain
 import Ports
 
 /// The operator's own machine, as far as the console and the API need it.
@@ -39,22 +40,22 @@ package struct PageRequest: Sendable {
     let peer: String
 
     package init(method: String, target: String, headers: [String: String], body: [UInt8], peer: String = "") {
-        let parts = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
-        path = (parts.first ?? "").split(separator: "/").map { PercentEncoding.decode($0) ?? String($0) }
+        let parts = target.fields(separatedBy: "?", maxSplits: 1)
+        path = parts[0].fields(separatedBy: "/").filter { !$0.isEmpty }.map { PercentEncoding.decode($0) ?? $0 }
         query = Self.pairs(in: parts.dropFirst().first ?? "")
         (self.method, self.headers, self.body, self.peer) = (method, headers, body, peer)
     }
 
     /// Those of the form for a POST, and those of the query otherwise.
     var fields: [String: String] {
-        let pairs = method == "POST" ? Self.pairs(in: String(decoding: body, as: UTF8.self)[...]) : query
+        let pairs = method == "POST" ? Self.pairs(in: String(decoding: body, as: UTF8.self)) : query
         return Dictionary(pairs.map { ($0.name, $0.value) }) { first, _ in first }
     }
 
-    private static func pairs(in form: Substring) -> [(name: String, value: String)] {
-        form.split(separator: "&").map { pair in
-            let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-                .map { PercentEncoding.decode($0.replacing("+", with: " ")) ?? String($0) }
+    private static func pairs(in form: String) -> [(name: String, value: String)] {
+        form.fields(separatedBy: "&").filter { !$0.isEmpty }.map { pair in
+            let sides = pair.fields(separatedBy: "=", maxSplits: 1)
+                .map { PercentEncoding.decode($0.escaping(["+": " "])) ?? $0 }
             return (sides[0], sides.dropFirst().first ?? "")
         }
     }

@@ -1,3 +1,5 @@
+import Domain
+
 /// A document for people, which can be written as Markdown and as HTML. Its texts are plain: nothing in them is markup.
 struct Document: Hashable, Sendable {
     enum Span: Hashable, Sendable {
@@ -51,14 +53,14 @@ extension Document {
                 text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { escape(String($0)) }
                     .joined(separator: "<br>")
             // There even code cannot have a bare `|` (4.10).
-            case .code(let text): inTable ? code(text).replacing("|", with: "\\|") : code(text)
+            case .code(let text): inTable ? code(text).backslashing("|") : code(text)
             }
         }.joined()
     }
 
     /// Every character that could begin markup gets a backslash (6.1).
     private static func escape(_ text: String) -> String {
-        inOneLine(text).map { "\\`*_[]<>#|~&".contains($0) ? "\\\($0)" : String($0) }.joined()
+        inOneLine(text).backslashing("\\`*_[]<>#|~&")
     }
 
     /// Between fences that no line can close (4.5).
@@ -68,14 +70,14 @@ extension Document {
     }
 
     private static func longestRunOfBackticks(in text: String) -> Int {
-        text.split { $0 != "`" }.map(\.count).max() ?? 0
+        text.unicodeScalars.split { $0 != "`" }.map(\.count).max() ?? 0
     }
 
     /// Between more backticks than the text has in a row (6.3).
     private static func code(_ text: String) -> String {
         let text = inOneLine(text)
         let fence = String(repeating: "`", count: longestRunOfBackticks(in: text) + 1)
-        let space = text.hasPrefix("`") || text.hasSuffix("`") ? " " : ""
+        let space = [text.unicodeScalars.first, text.unicodeScalars.last].contains("`") ? " " : ""
         return fence + space + text + space + fence
     }
 
@@ -137,7 +139,7 @@ extension Document {
         }.joined()
     }
 
-    private static func inLines(_ text: String) -> String { inHTML(text).replacing("\n", with: "<br>") }
+    private static func inLines(_ text: String) -> String { inHTML(text).escaping(["\n": "<br>"]) }
 
     static func inHTML(_ text: String) -> String {
         var escaped = ""

@@ -43,7 +43,7 @@ struct ReviewInvitation {
     }
 
     private static func address(of contact: Contact) -> String {
-        let name = (contact.name ?? contact.id.rawValue).filter { $0 != "\"" && !$0.isNewline }
+        let name = (contact.name ?? contact.id.rawValue).escaping(["\"": ""]).filter { !$0.isNewline }
         return "CN=\"\(name)\":mailto:\(contact.email ?? "")"
     }
 
@@ -52,17 +52,17 @@ struct ReviewInvitation {
     }
 
     private static func escaped(_ text: String) -> String {
-        text.replacing("\\", with: "\\\\").replacing(";", with: "\\;").replacing(",", with: "\\,")
-            .replacing("\n", with: "\\n")
+        text.backslashing("\\;,").split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+            .joined(separator: "\\n")
     }
 
     /// A line has at most 75 bytes; the rest goes on in the next, after a blank.
     private static func folded(_ line: String) -> String {
         var (text, length) = ("", 0)
-        for character in line {
-            if length + character.utf8.count > 74 { (text, length) = (text + "\r\n ", 1) }
-            text.append(character)
-            length += character.utf8.count
+        for scalar in line.unicodeScalars {
+            if length + scalar.utf8.count > 74 { (text, length) = (text + "\r\n ", 1) }
+            text.unicodeScalars.append(scalar)
+            length += scalar.utf8.count
         }
         return text
     }

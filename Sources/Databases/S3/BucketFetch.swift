@@ -64,7 +64,7 @@ struct BucketFetch: Sendable {
 
     /// Returns 0, or `errno`.
     private static func write(_ bytes: [UInt8], to path: String, at offset: Int64) -> Int32 {
-        let directory = path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
+        let directory = path.fields(separatedBy: "/").dropLast().joined(separator: "/")
         try? FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
         guard file >= 0 else { return errno }
@@ -91,8 +91,13 @@ struct FetchedFile {
 
     /// `nil` where the key would lead out of the directory, or is that of a folder.
     init?(_ object: S3Page.Object, below prefix: String, in directory: String) {
-        let parts = object.key.dropFirst(prefix.count).split(separator: "/", omittingEmptySubsequences: false)
+        guard let name = Self.name(of: object.key, below: prefix) else { return nil }
+        (key, bytes, path) = (object.key, object.bytes, "\(directory)/\(name)")
+    }
+
+    static func name(of key: String, below prefix: String) -> String? {
+        let parts = key.dropFirstScalars(prefix.unicodeScalars.count).fields(separatedBy: "/")
         guard !parts.contains(where: { ["", ".", ".."].contains($0) || $0.contains("\0") }) else { return nil }
-        (key, bytes, path) = (object.key, object.bytes, "\(directory)/\(parts.joined(separator: "/"))")
+        return parts.joined(separator: "/")
     }
 }

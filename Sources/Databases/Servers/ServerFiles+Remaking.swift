@@ -180,7 +180,7 @@ extension ServerFiles {
         var arguments: [String] = []
         for place in tablespaces {
             let free = try await freeDirectory(place)
-            let pair = [place, free].map { $0.replacing("=", with: "\\=") }
+            let pair = [place, free].map { $0.backslashing("=") }
             if free != place { arguments.append("--tablespace-mapping=\(pair.joined(separator: "="))") }
         }
         return arguments

@@ -6,6 +6,6 @@ package enum ShellText {
             byte >= 0x80 || Character(UnicodeScalar(byte)).isLetter || Character(UnicodeScalar(byte)).isNumber
                 || "/._-+:@%".utf8.contains(byte)
         }
-        return isPlain && !text.isEmpty ? text : "'\(text.replacing("'", with: #"'\''"#))'"
+        return isPlain && !text.isEmpty ? text : "'\(text.escaping(["'": #"'\''"#]))'"
     }
 }

@@ -196,21 +196,22 @@ package struct WebAddress: Hashable, Sendable {
         guard let (scheme, isEncrypted) = schemes.first(where: { text.lowercased().hasPrefix($0.0) }),
             text.utf8.allSatisfy({ $0 > UInt8(ascii: " ") && $0 != 0x7F })
         else { return nil }
-        let authority = text.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
-        let hostText = authority.split(separator: "@", omittingEmptySubsequences: false).last ?? ""
+        let authority = text.dropFirstScalars(scheme.count).prefix(before: "/?#")
+        let hostText = authority.fields(separatedBy: "@").last ?? ""
         guard let place = HostAndPort(hostText) else { return nil }
         self.isEncrypted = isEncrypted
         host = place.host
         port = place.port ?? (isEncrypted ? 443 : 80)
-        hasUserInfo = authority.contains("@")
+        hasUserInfo = authority.contains(anyOf: "@")
     }
 }
 
 package enum EmailAddress {
     /// Whether it is an address alone, such as `on-call@example.com`, without a name.
     package static func isOne(_ text: String) -> Bool {
-        let parts = text.split(separator: "@", omittingEmptySubsequences: false)
+        let parts = text.fields(separatedBy: "@")
         return parts.count == 2 && !parts.contains("")
-            && !text.contains { $0.isWhitespace || "<>\",;:\\{}".contains($0) }
+            && !text.contains(anyOf: "<>\",;:\\{}")
+            && !text.unicodeScalars.contains { $0.properties.isWhitespace || $0.properties.generalCategory == .control }
     }
 }

@@ -1,4 +1,5 @@
 import CLinux
+import Domain
 import Glibc
 
 /// A process that was started here and is not reaped yet. Until then its id cannot be given to another one.
@@ -154,9 +155,9 @@ struct PreparedCommand {
         variables["PATH"] = usualPath
         var next = environ
         while let line = next.pointee {
-            let parts = String(cString: line).split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            if parts.count == 2, !ownVariables.contains(String(parts[0])) {
-                variables[String(parts[0])] = String(parts[1])
+            let parts = String(cString: line).fields(separatedBy: "=", maxSplits: 1)
+            if parts.count == 2, !ownVariables.contains(parts[0]) {
+                variables[parts[0]] = parts[1]
             }
             next += 1
         }

@@ -12,8 +12,10 @@ package struct ProcessEntry: Hashable, Sendable {
 
     /// `nil` if there is no such process.
     package init?(pid: pid_t) {
-        guard let text = TextFile.read("/proc/\(pid)/stat"), let nameEnd = text.lastIndex(of: ")") else { return nil }
-        let fields = text[text.index(after: nameEnd)...].split(separator: " ")
+        guard let text = TextFile.read("/proc/\(pid)/stat"), let rest = text.fields(separatedBy: ")").last else {
+            return nil
+        }
+        let fields = rest.split(separator: " ")
         guard fields.count > 19, let state = fields[0].first, let parent = pid_t(fields[1]),
             let startTicks = UInt64(fields[19])
         else { return nil }

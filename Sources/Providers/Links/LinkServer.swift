@@ -78,9 +78,9 @@ package struct LinkServer: Sendable {
 
     /// What the form sends: `name=Jane+Smith`.
     private static func name(in body: [UInt8]) -> OperatorName? {
-        let fields = String(decoding: body, as: UTF8.self).split(separator: "&")
-        let name = fields.first { $0.hasPrefix("name=") }?.dropFirst(5).replacing("+", with: " ")
-        return name.flatMap { String($0).removingPercentEncoding }.flatMap { OperatorName(told: $0) }
+        let fields = String(decoding: body, as: UTF8.self).fields(separatedBy: "&")
+        let name = fields.first { $0.utf8.starts(with: "name=".utf8) }?.dropFirstScalars(5).escaping(["+": " "])
+        return name?.removingPercentEncoding.flatMap { OperatorName(told: $0) }
     }
 
     private static let mostConnections = 64

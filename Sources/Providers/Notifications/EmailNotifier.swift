@@ -115,7 +115,7 @@ struct EmailMessage {
     }
 
     private func id(of name: String) -> String {
-        let host = sender.split(separator: "@").last ?? "holdfast"
+        let host = sender.fields(separatedBy: "@").last ?? "holdfast"
         return "<\(SHA256(of: name.utf8).hex.prefix(32))@\(host)>"
     }
 
@@ -125,9 +125,9 @@ struct EmailMessage {
         let isPlain = line.utf8.count <= longestLine && line.utf8.allSatisfy { (0x20...0x7E).contains($0) }
         guard !isPlain || line.contains("=?") else { return line }
         var words = [""]
-        for character in line {
-            if (words[words.count - 1] + String(character)).utf8.count > longestWord { words.append("") }
-            words[words.count - 1].append(character)
+        for scalar in line.unicodeScalars {
+            if words[words.count - 1].utf8.count + scalar.utf8.count > longestWord { words.append("") }
+            words[words.count - 1].unicodeScalars.append(scalar)
         }
         return words.map { "=?utf-8?B?\(Data($0.utf8).base64EncodedString())?=" }.joined(separator: "\r\n ")
     }

@@ -71,13 +71,13 @@ struct MailServer: Sendable {
     }
 
     private static func escape(_ text: String) -> String {
-        text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"").replacing("\n", with: "\\n")
+        text.backslashing("\\\"").escaping(["\n": "\\n", "\r": "\\r"])
     }
 
     /// By which name the server is greeted: many want a whole one, and some know only the sender's domain. Clouds give hosts names that
     /// nobody outside can look up.
     private static func greeting(for sender: String) -> String {
-        let domain = sender.split(separator: "@").last.map { $0.lowercased() } ?? ""
+        let domain = sender.fields(separatedBy: "@").last.map { $0.lowercased() } ?? ""
         var name = utsname()
         uname(&name)
         let host = withUnsafeBytes(of: name.nodename) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }

@@ -26,7 +26,7 @@ extension Notification {
 extension String {
     /// The text as the content of an element of HTML, or in a message of Slack.
     var escapedForMarkup: String {
-        replacing("&", with: "&amp;").replacing("<", with: "&lt;").replacing(">", with: "&gt;")
+        escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;"])
     }
 
     /// The text, or its beginning. Services count in UTF-16.

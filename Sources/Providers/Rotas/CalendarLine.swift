@@ -1,3 +1,4 @@
+import Domain
 import Ports
 
 /// One line of an iCalendar (RFC 5545, 3.1): `NAME;PARAMETER=VALUE:VALUE`.
@@ -21,25 +22,25 @@ struct CalendarLine {
     }
 
     private init?(_ line: String) {
+        let line = line[...].unicodeScalars
         guard let colon = line.unquoted(":").first else { return nil }
         let head = line[..<colon]
         let ends = head.unquoted(";") + [colon]
-        name = head[..<ends[0]].uppercased()
+        name = Substring(head[..<ends[0]]).uppercased()
         var parameters: [String: String] = [:]
         for (semicolon, end) in zip(ends, ends.dropFirst()) {
-            let parts = head[head.index(after: semicolon)..<end].split(separator: "=", maxSplits: 1)
-            if parts.count == 2 { parameters[parts[0].uppercased()] = String(parts[1].filter { $0 != "\"" }) }
+            let parts = Substring(head[head.index(after: semicolon)..<end]).fields(separatedBy: "=", maxSplits: 1)
+            if parts.count == 2, !parts[1].isEmpty { parameters[parts[0].uppercased()] = parts[1].escaping(["\"": ""]) }
         }
         self.parameters = parameters
-        value = String(line[line.index(after: colon)...])
+        value = String(Substring(line[line.index(after: colon)...]))
     }
 
     func isBoundary(_ name: String, _ value: String) -> Bool { self.name == name && self.value.uppercased() == value }
 
     /// The value for people.
     var text: String {
-        value.replacing("\\,", with: ",").replacing("\\;", with: ";").replacing("\\n", with: " ")
-            .replacing("\\N", with: " ").replacing("\\\\", with: "\\")
+        value.replacing(/\\([\\,;nN])/.matchingSemantics(.unicodeScalar)) { $0.1.lowercased() == "n" ? " " : $0.1 }
     }
 
     /// The times of a line that may have several.
@@ -71,9 +72,9 @@ struct CalendarLine {
     }
 }
 
-extension StringProtocol {
+extension Substring.UnicodeScalarView {
     /// Where the letter stands outside of quotation marks.
-    fileprivate func unquoted(_ letter: Character) -> [Index] {
+    fileprivate func unquoted(_ letter: Unicode.Scalar) -> [Index] {
         var isQuoted = false
         return indices.filter { index in
             if self[index] == "\"" { isQuoted.toggle() }

@@ -57,6 +57,12 @@ struct ParameterFileTests {
         ParameterDefinition(file: ConfiguredPath(path), key: key)
     }
 
+    @Test func quotesAreFoundBesideCombiningMarks() async throws {
+        try scratch.write("host", "A='\u{301} b\u{600}' # kept\n")
+        try await settings("A").set(to: "c d")
+        #expect(scratch.text("host") == "A='c d' # kept\n")
+    }
+
     @Test func onlyTheNamedSettingOfAFileChanges() async throws {
         let file = """
             # printapp\r
@@ -79,6 +85,7 @@ struct ParameterFileTests {
         ("A=1\nB=2\n", nil, "3", "several lines"), ("DB_HOST=1\n", nil, "3", "key: DB_HOST"),
         ("A=1\n", "B", "3", "no line B=…"), ("A=1\n", "A", "3 4", "quotes"), ("A=\"1\"\n", "A", "$3", "quotes"),
         ("A=\"1\\\"2\"\n", "A", "3", "on one line"), ("A=\"1\n2\"\n", "A", "3", "on one line"),
+        ("A=1\n", "A", "\u{600};id", "quotes"), ("A='1'\n", "A", "3'\u{301}", "quotes"),
     ])
     func changeThatWouldDamageTheFileIsRefused(file: String, key: String?, value: String, words: String) async throws {
         try scratch.write("host", file)

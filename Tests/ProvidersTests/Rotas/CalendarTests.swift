@@ -33,7 +33,7 @@ struct CalendarTests {
         ("ATTENDEE:mailto:joann@example.com", "joann"),
         ("ATTENDEE;CN=\"Leeds, Joann\":mailto:jl@home.example", "joann"),
         ("SUMMARY:On call: Joann Leeds", "joann"), ("SUMMARY:joann@example.com", "joann"),
-        ("SUMMARY:Bob's week", "bob"),
+        ("SUMMARY:Bob's week", "bob"), ("ATTENDEE;CN=\"J\u{600}\":mailto:joann@example.com", "joann"),
         // PagerDuty, Opsgenie, Grafana.
         ("SUMMARY:On Call - Ann Lee - Bob's team\nATTENDEE:ann@example.com", "ann"),
         ("SUMMARY:Ann Lee (user) is on call for schedule: Primary.", "ann"), ("SUMMARY:[L1] ann@example.com", "ann"),
