@@ -222,6 +222,11 @@ extension LintTests {
             "warning secret communications.channels.on-call.with.url"
         ),
         LintSample(
+            "alerts.example.net/x",
+            "alerts.example.net/integration/0123456789abcdef0123456789abcdef/enqueue",
+            "warning secret communications.channels.on-call.with.url"
+        ),
+        LintSample(
             "https://east.example.com",
             "https://me:pw@east.example.com",
             "error secret regions.east.endpoints.web"

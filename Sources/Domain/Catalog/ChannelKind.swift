@@ -55,11 +55,13 @@ package enum ChannelKind: String, Kind {
     private static let webhookEntry = CatalogEntry(
         meaning: "Posts a JSON object to a URL.",
         parameters: [
-            .required("url", .url, "the URL to post to"),
+            .optional("url", .url, "the URL to post to"),
+            .optional("url_file", .file, "a file with that URL, in one line: for a URL that contains a key"),
             .credentialsFile,
             .optional("secret_file", .file, "the key that signs the body"),
             .optional("timeout", .duration, "for one request"),
         ],
+        alternatives: [["url"], ["url_file"]],
         actsOutside: true
     )
 

@@ -52,12 +52,22 @@ struct WebhookSettings: Sendable {
     /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
     init(_ parameters: Parameters, of place: String) throws(PortError) {
         let parameters = try ProviderParameters(parameters, of: ChannelKind.webhook, place)
-        guard let url = try parameters.text("url").flatMap({ WebURL($0) }) else {
-            throw parameters.wrong("url", "must be an http or https URL")
-        }
-        self.url = url
+        url = try Self.url(in: parameters)
         authorization = try parameters.line(inFile: "credentials_file").map { Authorization.value(in: $0) }
         secret = try parameters.line(inFile: "secret_file").map { Secret($0) }
         timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
+    }
+
+    private static func url(in parameters: ProviderParameters) throws(PortError) -> WebURL {
+        if let secret = try parameters.key(inFile: "url_file") {
+            guard let url = WebURL(secret.text) else {
+                throw parameters.wrong("url_file", "must name a file with an http or https URL, without a user")
+            }
+            return url
+        }
+        guard let url = try parameters.text("url").flatMap({ WebURL($0) }) else {
+            throw parameters.wrong("url", "must be an http or https URL")
+        }
+        return url
     }
 }

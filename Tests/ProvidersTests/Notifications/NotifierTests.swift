@@ -55,6 +55,29 @@ import Testing
         #expect(receiver.deliveries.last?.head.headers["Holdfast-Signature"] == [])
     }
 
+    @Test func aURLFromAFileIsUsedAndNeverShown() async throws {
+        let (receiver, scratch) = (try await WebhookReceiver { _ in (.gone, [:], "") }, try Scratch())
+        let factory = ChannelNotifierFactory(time: WallClock(), logger: Logger(label: "test"))
+        let channel = Channel(
+            id: "ops",
+            uses: "webhook",
+            with: ["url_file": .text(scratch.file("url")), "timeout": "60s"]
+        )
+        for (scheme, words) in [("http", "answers 410"), ("ftp", "with.url_file must name a file with an http")] {
+            try scratch.write("url", "\(scheme)://127.0.0.1:\(receiver.port)/T0K3N/enqueue \r\n")
+            let error = await failure { () async throws(PortError) in
+                try await factory.notifier(for: channel).deliver(notification)
+            }
+            #expect(error?.message.contains(words) == true && error?.message.contains("T0K3N") == false)
+        }
+        try await receiver.stop()
+        #expect(receiver.deliveries.map(\.head.uri) == ["/T0K3N/enqueue"])
+    }
+
+    @Test func markupBesideACombiningMarkIsEscaped() {
+        #expect("\u{600}<!channel>\u{301}".escapedForMarkup == "\u{600}&lt;!channel&gt;\u{301}")
+    }
+
     /// The code as `openssl` computes it.
     private func opensslCode(of bytes: some Sequence<UInt8>, key: String) throws -> String {
         let file = URL(filePath: NSTemporaryDirectory()).appending(path: "holdfast-\(UUID().uuidString)")

@@ -8,10 +8,15 @@ extension FindingCode {
 struct SecretRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let texts = context.uses.flatMap(\.texts)
+        let webhooks = context.uses.filter { $0.kind as? ChannelKind == .webhook }.map { $0.path["with"]["url"] }
         return (texts + endpoints(context)).compactMap { text, path in
-            if let error = certainty(text, at: path) { return finding(.error, error, at: path) }
-            guard SecretText.looksRandom(text) else { return nil }
-            return finding(.warning, "looks like a key or a token", at: path)
+            let isWebhook = webhooks.contains(path)
+            let keys = isWebhook && WebAddress(text)?.hasUserInfo != true ? "url_file" : Self.usualKeys
+            if let error = certainty(text, at: path) { return finding(.error, error, at: path, keys) }
+            if isWebhook, SecretURL.containsKey(text) {
+                return finding(.warning, "seems to contain a key", at: path, keys)
+            }
+            return SecretText.looksRandom(text) ? finding(.warning, "looks like a key or a token", at: path, keys) : nil
         }
     }
 
@@ -23,11 +28,12 @@ struct SecretRule: LintRule {
         return text.contains("://") && WebAddress(text)?.hasUserInfo == true ? "contains a user or a password" : nil
     }
 
-    private func finding(_ severity: Finding.Severity, _ what: String, at path: PlanPath) -> Finding {
-        let message =
-            "\(what), which must not be in a plan; put it into a file, and name that with key_file, secret_file or credentials_file"
+    private func finding(_ severity: Finding.Severity, _ what: String, at path: PlanPath, _ keys: String) -> Finding {
+        let message = "\(what), which must not be in a plan; put it into a file, and name that with \(keys)"
         return Finding(severity, .secret, at: path, message)
     }
+
+    private static let usualKeys = "key_file, secret_file or credentials_file"
 
     private func endpoints(_ context: LintContext) -> [(text: String, path: PlanPath)] {
         context.plan.regions.flatMap { region in
@@ -60,12 +66,12 @@ enum SecretText {
 
     /// Whether the query of a URL has a secret in it: `?token=…`.
     static func isInQuery(of url: String) -> Bool {
-        guard url.contains("://"), let query = url.split(separator: "?", maxSplits: 1).dropFirst().first else {
+        guard url.contains("://"), let query = url.fields(separatedBy: "?", maxSplits: 1).dropFirst().first else {
             return false
         }
-        return query.split(separator: "&").contains { item in
-            let parts = item.split(separator: "=", maxSplits: 1)
-            return parts.count == 2 && isName(ofSecret: String(parts[0])) && !isLookUp(String(parts[1]))
+        return query.fields(separatedBy: "&").contains { item in
+            let parts = item.fields(separatedBy: "=", maxSplits: 1)
+            return parts.count == 2 && !parts[1].isEmpty && isName(ofSecret: parts[0]) && !isLookUp(parts[1])
         }
     }
 
