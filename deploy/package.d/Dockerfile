@@ -31,7 +31,7 @@ RUN printf '%s\n' '#!/bin/sh' 'set -e' 'umask 077' \
     && chmod 755 /usr/local/bin/as-holdfast
 # One of three controllers has its member of etcd in a second container, with --entrypoint holdfast-etcd: the same as the unit of that name.
 RUN printf '%s\n' '#!/bin/sh' 'set -ae' '. /etc/holdfast/etcd.env' '[ ! -e /etc/holdfast/etcd-join.env ] || . /etc/holdfast/etcd-join.env' \
-        'exec as-holdfast etcd "$@"' >/usr/local/bin/holdfast-etcd \
+        'exec as-holdfast /usr/bin/holdfast-etcd "$@"' >/usr/local/bin/holdfast-etcd \
     && chmod 755 /usr/local/bin/holdfast-etcd
 VOLUME /var/lib/holdfast/controller /var/lib/holdfast/etcd
 # Agents and operators, links in pages, and the two ports of etcd.

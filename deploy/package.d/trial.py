@@ -208,6 +208,7 @@ def use_programs(host: Host, binaries: Path) -> None:
     shutil.rmtree(host.root / "var/lib/holdfast", ignore_errors=True)
     for program in PACKAGES:
         shutil.copy(binaries / program, host.root / "usr/bin")
+    shutil.copy(DEPLOY / "package.d/holdfast-controller/holdfast-etcd", host.root / "usr/bin")
     for unit in (DEPLOY / "systemd").glob("*.service"):
         shutil.copy(unit, host.root / "usr/lib/systemd/system")
     for example in (DEPLOY / "package.d").glob("holdfast-*/*.yaml"):

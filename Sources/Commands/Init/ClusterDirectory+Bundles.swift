@@ -47,6 +47,7 @@ extension ClusterDirectory {
             try seats.isSingle ? .init(program: .controller, commands: []) : etcdMember(of: seat, among: seats, now)
         ]
         bundle.parts[0].commands += outline.dns.map { [HostBundle.put("dns.key", $0.key, owner: "holdfast")] } ?? []
+        bundle.parts[0].commands += outline.alerts.map { AlertWebhook(url: $0).commands } ?? []
         bundle.parts[0].commands += try commands(starting: seat, by: seats.configuration(of: seat), now)
         return bundle
     }
@@ -80,7 +81,7 @@ extension ClusterDirectory {
         let issued = try issue(.controller(seat.id), names: seat.names, by: own, days: days, now)
         let files = [
             HostBundle.put("etcd-ca.crt", try read(own.certificateFile)),
-            HostBundle.put("etcd-ca.crl", try read(own.listFile)),
+            EtcdRevocationList.put(try read(own.listFile)),
             HostBundle.put("etcd.crt", issued.certificate), HostBundle.put("etcd.key", issued.key, owner: "holdfast"),
         ]
         return seats.member(of: seat, in: cluster, files: files)

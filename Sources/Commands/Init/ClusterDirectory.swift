@@ -113,7 +113,9 @@ extension ClusterDirectory {
             bundle.replace("\(program).key", with: issued.key)
         }
         bundle.replace("ca.crl", with: try read(pki.listFile))
-        if bundle.file("etcd-ca.crl") != nil { bundle.replace("etcd-ca.crl", with: try read(etcdAuthority.listFile)) }
+        if bundle.file(EtcdRevocationList.name) != nil {
+            EtcdRevocationList.renew(in: &bundle, with: try read(etcdAuthority.listFile))
+        }
         bundle.expire(at: Self.end(now))
         try bundle.save()
     }

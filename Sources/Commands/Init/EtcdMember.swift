@@ -16,7 +16,7 @@ extension ControllerSeats {
         let urls = [clientURL(seat), peerURL(seat), others(seat).map(clientURL).joined(separator: ",")]
         return HostBundle.Part(
             program: .controller,
-            functions: Self.functions,
+            functions: Self.functions + EtcdRevocationList.function,
             preparations: ["need_etcd"],
             commands: files + [
                 HostBundle.put("etcd.env", environment(of: seat, in: cluster)),
@@ -63,6 +63,7 @@ extension ControllerSeats {
         ETCD_PEER_TRUSTED_CA_FILE=/etc/holdfast/etcd-ca.crt
         ETCD_PEER_CRL_FILE=/etc/holdfast/etcd-ca.crl
         ETCD_PEER_CLIENT_CERT_AUTH=true
+        # /usr/bin/holdfast-etcd gives this option the name that the installed etcd knows.
         ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true
 
         """
@@ -114,6 +115,34 @@ extension ControllerSeats {
             done
             echo ETCD_INITIAL_CLUSTER_STATE=existing >"$folder/etcd-join.env"
             echo "$1 takes the place of its lost member of etcd"
+        }
+
+        """#
+}
+
+/// etcd-ca.crl. A bundle carries it as PEM and writes it as DER: etcd 3.4 and 3.5 read both, later versions only DER.
+enum EtcdRevocationList {
+    static let name = "etcd-ca.crl"
+    private static let (plainPut, derPut) = ("put \(name) root <<", "put_der \(name) <<")
+
+    /// The command that writes it.
+    static func put(_ pem: String) -> String {
+        HostBundle.put(name, pem).replacing(plainPut, with: derPut, maxReplacements: 1)
+    }
+
+    /// Puts this list into a bundle. One of an earlier release, which wrote PEM, writes DER from now on.
+    static func renew(in bundle: inout StoredBundle, with pem: String) {
+        bundle.replace(name, with: pem)
+        bundle.replace(command: plainPut, with: derPut, defining: function)
+    }
+
+    fileprivate static let function = #"""
+
+        # put_der FILE: writes the PEM of standard input to the file as DER.
+        put_der() {
+            sed '/^-----/d' | base64 -d >"$folder/$1.new"
+            [ -e "$folder/$1" ] && [ "$(base64 "$folder/$1")" = "$(base64 "$folder/$1.new")" ] || changed=yes
+            mv -f "$folder/$1.new" "$folder/$1"
         }
 
         """#

@@ -28,7 +28,7 @@ struct HostBundle {
     /// In the order of their start.
     var parts: [Part] = []
 
-    /// The command that writes a file into /etc/holdfast. Keys and connection strings are for their owner only.
+    /// The command that writes a file into /etc/holdfast. Keys, connection strings and URLs are for their owner only.
     static func put(_ name: String, _ text: String, owner: String = "root") -> String {
         "put \(name) \(owner) <<'end of \(name)'\n\(text.hasSuffix("\n") ? text : text + "\n")end of \(name)"
     }
@@ -124,7 +124,7 @@ struct HostBundle {
                 chown "$owner" "$file.new"
             fi
             case $1 in
-                *.key | *.dsn) ;;
+                *.key | *.dsn | *.url) ;;
                 *) chmod 644 "$file.new" ;;
             esac
             mv -f "$file.new" "$file"
@@ -178,6 +178,13 @@ struct StoredBundle {
             text.replaceSubrange(place, with: contents)
             start = text.utf8.index(text.startIndex, offsetBy: offset)
         }
+    }
+
+    /// Changes nothing where it has no such command. Otherwise it also gets the shell function that the new one calls.
+    mutating func replace(command old: String, with new: String, defining function: String) {
+        guard text.contains(old) else { return }
+        text.replace(old, with: new)
+        text.replace("\nset -eu\n", with: "\nset -eu\n\(function)\n", maxReplacements: 1)
     }
 
     mutating func expire(at end: Timestamp) {
