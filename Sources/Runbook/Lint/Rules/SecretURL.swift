@@ -18,8 +18,7 @@ package enum SecretURL {
         let pairs = zip(word, word.dropFirst())
         return word.allSatisfy { Character(UnicodeScalar($0)).isHexDigit }
             || pairs.count { $0.isDigit != $1.isDigit } >= 3
-            || pairs.count { $0.isUppercase && !$1.isLowercase } * 8 >= word.count
-                && word.contains(where: \.isLowercase)
+            || pairs.count { $0.isUppercase != $1.isUppercase } * 3 > word.count
     }
 
     private static let shortestKey = 16
