@@ -24,6 +24,18 @@ package struct ConnectionString: Hashable, Sendable {
             option += 1
         }
         password = settings.removeValue(forKey: "password")
+        guard !hasStrayPassword else {
+            let remedy = "in a URL, write @ in the password as %40 and / as %2F"
+            throw PostgresFailure(.unusable, "the connection string has an invalid host or port: \(remedy)")
+        }
+    }
+
+    /// libpq takes a part of a password with a bare `@` or `/` for the host or the port, and its errors show those. Only the path of
+    /// a socket can have an `@`.
+    private var hasStrayPassword: Bool {
+        let hosts = settings["host", default: ""].fields(separatedBy: ",")
+        return hosts.contains { !$0.hasPrefix("/") && $0.dropFirstScalars(1).contains(anyOf: "@") }
+            || !settings["port", default: ""].utf8.allSatisfy { $0.isDigit || ", ".utf8.contains($0) }
     }
 
     package var withoutPassword: String {
