@@ -42,12 +42,16 @@ extension People {
     mutating func pageAboutChecks() {
         let (idle, backups) = (idleChecks(at: now.instant), failingBackups(at: now.instant))
         for (subject, agents) in idle.inOrder {
-            guard case .check(let check, let application) = subject else { continue }
+            guard case .check(let check, let application) = subject,
+                isNews(subject, afterMovesOf: application)
+            else { continue }
             raiseOnce(subject, "\(application): the check \(check) cannot be run", details: agents)
         }
         let stopped = pageAboutStoppedStandbys()
         for (subject, agents) in lastingWarnings(at: now.instant).inOrder where !stopped.contains(subject) {
-            guard case .check(let check, let application) = subject else { continue }
+            guard case .check(let check, let application) = subject,
+                isNews(subject, afterMovesOf: application)
+            else { continue }
             raiseOnce(subject, "\(application): the check \(check) warns", details: agents)
         }
         for (subject, agents) in backups.inOrder {
@@ -57,7 +61,8 @@ extension People {
         }
         for (subject, agents) in uncountedFailures(at: now.instant).inOrder {
             guard case .check(let check, let application) = subject,
-                cluster.applications[application].map(watch.isWell) == true
+                cluster.applications[application].map(watch.isWell) == true,
+                isNews(subject, afterMovesOf: application)
             else { continue }
             raiseOnce(subject, "\(application): the check \(check) is down in the active region", details: agents)
         }
@@ -69,6 +74,16 @@ extension People {
             else { continue }
             settle(incident.subject, "the check has recovered, or is no longer needed")
         }
+    }
+
+    /// Whether no one was paged about it yet, and it has outlasted the last move: a move stops and starts what checks look at, and some
+    /// have failed for as long as the region was a standby.
+    private mutating func isNews(_ subject: IncidentSubject, afterMovesOf application: ApplicationID) -> Bool {
+        guard cluster.openIncident(about: subject) == nil else { return false }
+        guard let move = cluster.applications[application].flatMap(cluster.presentMove)?.state else { return true }
+        if let end = move.endedAt, now.wall - end >= Self.longestUntold { return true }
+        lookAgain()
+        return false
     }
 
     /// The loss grows from then on, and may take long to exceed the objective.
@@ -103,7 +118,7 @@ extension People {
             return true
         }
         let reports = watch.agents(of: plan).filter {
-            $0.isExpected(at: now.instant) && !watch.isForOthers(definition.uses, definition.with, than: $0)
+            $0.isExpected(at: now.instant) && !watch.isForOthers(definition, of: application, than: $0)
         }.flatMap { $0.report?.checks ?? [] }.filter { $0.check == check && $0.application == application }
         return member.hasHeardEverybody(plan.detection) && !reports.isEmpty
             && reports.allSatisfy { $0.status != .unknown }
@@ -163,8 +178,8 @@ extension People {
 
     /// Checks that could not be run for long. One that another agent of the region can run does not count.
     fileprivate func idleChecks(at now: Instant) -> [IncidentSubject: [String]] {
-        lasting({ $0.notRunSince }, at: now) { agent, _, check in
-            !watch.isForOthers(check.uses, check.with, than: agent)
+        lasting({ $0.notRunSince }, at: now) { agent, state, check in
+            !watch.isForOthers(check, of: state.plan.application, than: agent)
         }
     }
 

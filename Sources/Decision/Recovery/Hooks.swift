@@ -133,11 +133,13 @@ extension Recovery {
         let agents = watch.agents(of: plan).filter {
             !$0.isDrained && ($0.isConnected || $0.isExpected(at: now.instant))
         }
-        return agents.map { agent in
+        // The first that has a hook runs it, and the hosts of another application may have one of the same name.
+        let isForOthers = { (agent: AgentView) in !agent.guarded.isEmpty && !agent.guarded.contains(application) }
+        return (agents.filter { !isForOthers($0) } + agents.filter(isForOthers)).map { agent in
             HookAgent(
                 id: agent.id,
                 region: agent.region,
-                hooks: agent.hello.map { Set($0.hooks) },
+                hooks: watch.hooks(of: agent, for: plan).map(Set.init),
                 ledger: agent.hello?.ledger,
                 awaitedUntil: agent.awaitedUntil(patience, at: now.instant)
             )

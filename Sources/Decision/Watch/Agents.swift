@@ -277,18 +277,19 @@ extension Watch {
     }
 
     private func facts(of agents: [AgentView], for application: ApplicationID?) -> [LintFacts.Agent]? {
+        let plan = application.flatMap { cluster.applications[$0]?.plan }
         let known = agents.filter { $0.hello != nil && !$0.isDrained }.map { agent in
             LintFacts.Agent(
                 id: agent.id,
                 region: agent.region,
-                hooks: agent.hello?.hooks ?? [],
+                hooks: plan.flatMap { hooks(of: agent, for: $0) } ?? agent.hello?.hooks ?? [],
                 fence: agent.hello?.fences.first { $0.application == application },
                 fencesWithoutPlan: (agent.hello?.fences ?? []).map(\.application).filter {
                     cluster.applications.index(of: $0) == nil
                 },
                 hookDefects: agent.hello?.hookDefects ?? [:],
                 mostChecks: agent.hello?.mostChecks ?? AgentReport.mostChecks,
-                databases: application.map { agent.databases(of: $0) } ?? []
+                databases: application.map { databases(of: $0, on: agent) } ?? []
             )
         }
         return known.isEmpty ? nil : known

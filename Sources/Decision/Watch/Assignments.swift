@@ -68,7 +68,9 @@ extension Watch {
     /// The checks that an agent has to run: local ones of its own region, vantage ones of all others.
     mutating func assignment(for agent: AgentView) -> CheckAssignment {
         let parts = parts(for: agent.region)
-        let own = parts.filter { part in part.hook.map { !isForOthers($0, than: agent) } ?? true }
+        let own = parts.filter { part in
+            part.hook.map { !isForOthers($0, of: part.check.application, than: agent) } ?? true
+        }
         let most = agent.hello?.mostChecks ?? AgentReport.guaranteedChecks
         return CheckAssignment(
             version: assignmentVersion,
@@ -79,12 +81,15 @@ extension Watch {
 
     /// Whether a check looks at something that this agent does not have but another one of its region has. If no agent has it, it concerns
     /// them all: people must learn that it is not checked.
-    func isForOthers(_ use: Use<CheckKind>, _ parameters: Parameters, than agent: AgentView) -> Bool {
-        use.kind?.ownersHook(parameters).map { isForOthers($0, than: agent) } ?? false
+    func isForOthers(_ check: CheckDefinition, of application: ApplicationID, than agent: AgentView) -> Bool {
+        check.uses.kind?.ownersHook(check.with).map { isForOthers($0, of: application, than: agent) } ?? false
     }
 
-    private func isForOthers(_ hook: HookName, than agent: AgentView) -> Bool {
-        agent.hello?.hooks.contains(hook) != true && agents.has(hook, in: agent.region)
+    private func isForOthers(_ hook: HookName, of application: ApplicationID, than agent: AgentView) -> Bool {
+        guard agents.has(hook, in: agent.region), let plan = cluster.applications[application]?.plan else {
+            return false
+        }
+        return hooks(of: agent, for: plan)?.contains(hook) != true
     }
 }
 

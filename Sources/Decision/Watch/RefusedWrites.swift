@@ -97,21 +97,11 @@ extension Watch {
         -> [(agent: AgentID, database: DatabaseDescription)]
     {
         agents.all(in: region) { $0.hello?.databases.isEmpty == false }.flatMap { agent in
-            agent.databases(of: application).compactMap { database in
+            databases(of: application, on: agent).compactMap { database in
                 if agent.isConnected { return (agent.id, database) }
                 guard database.takesWrites == true, agent.isExpected(at: now.instant) else { return nil }
                 return (agent.id, DatabaseDescription(name: database.name, application: database.application))
             }
         }
-    }
-}
-
-extension AgentView {
-    /// The databases of its host that have the application's data. Where its file does not say whose they are, they are those of the only
-    /// application that it guards, if it guards any.
-    func databases(of application: ApplicationID) -> [DatabaseDescription] {
-        guard let hello else { return [] }
-        let guardsOnlyThis = hello.fences.map(\.application) == [application]
-        return hello.databases.filter { $0.application == application || $0.application == nil && guardsOnlyThis }
     }
 }
