@@ -23,6 +23,8 @@ package final class Dialer: Sendable {
         package let message: String
         /// Something on this host failed, which says nothing about the other side.
         package let isOurs: Bool
+        /// The host answered that nothing listens on the port.
+        package var isRefused = false
     }
 
     private let group: any EventLoopGroup
@@ -88,8 +90,13 @@ package final class Dialer: Sendable {
             )
         } catch {
             let failure = "no connection to \(Self.reason(error, addresses))"
-            return .failure(Failure(message: failure, isOurs: false))
+            return .failure(Failure(message: failure, isOurs: false, isRefused: Self.isRefusal(error)))
         }
+    }
+
+    private static func isRefusal(_ error: any Error) -> Bool {
+        let errors = (error as? NIOConnectionError)?.connectionErrors.map(\.error) ?? [error]
+        return errors.contains { ($0 as? IOError)?.errnoCode == ECONNREFUSED }
     }
 
     private static func reason(_ error: any Error, _ addresses: [SocketAddress]) -> String {

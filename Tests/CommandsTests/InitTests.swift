@@ -67,7 +67,10 @@ struct InitTests {
             ["--active", "a=2001:db8::5,2001:db8::6", "--standby", "b=2001:db8:1::5,host-b2", "--witness", "c=h1,h2"],
             ["--active", "yes=east.example.com,e2", "--standby", "7=west.example.com,w2", "--witness", "c=h1,h2"],
         ]
-        let pages = [[], ["--web", "8443/health?deep=1"], ["--writes", "5432,6432", "--web", "8080"]]
+        let pages = [
+            [], ["--web", "8443/health?deep=1", "--start-time", "5m"],
+            ["--writes", "5432,6432", "--web", "8080", "--needs-database"],
+        ]
         return places.flatMap { place in pages.map { place + $0 } }
     }()
 
@@ -97,6 +100,20 @@ struct InitTests {
         let text = try String(contentsOfFile: bench.path("acme/shop.yaml"), encoding: .utf8)
         let page = try #require(try Guide().pages.first { $0.file.lastPathComponent == "first-plan.md" })
         #expect(page.code.contains(text.split(separator: "\n").joined(separator: "\n")), "\(text)")
+    }
+
+    @Test func theGuideShowsTheChecksOfAnApplicationThatNeedsItsDatabase() async throws {
+        let bench = try Bench()
+        let run = await set(
+            bench,
+            Self.regions + ["--postgres", "15/main", "--web", "3000/api/healthz", "--needs-database"]
+        )
+        #expect(run.code == 0 && run.error.contains("no step starts the application"), "\(run.error)")
+        let text = try String(contentsOfFile: bench.path("acme/shop.yaml"), encoding: .utf8)
+        let checks = try #require(text.split(separator: "\n\n").first { $0.hasPrefix("checks:") })
+        let page = try #require(try Guide().pages.first { $0.file.lastPathComponent == "applications.md" })
+        #expect(page.code.contains(checks), "\(text)")
+        #expect(text.contains(#"host: "10.2.0.5:3000""#) && text.contains("restart_grace: 2m}"))
     }
 
     @Test func sectionsInCommentsAreValidOnceTheyAreUncommented() async throws {
@@ -226,13 +243,16 @@ struct InitTests {
     @Test func questionsAndOptionsGiveTheSamePlan() async throws {
         let lines = [
             "acme", "shop", "us-east-1=10.1.0.5, 10.1.0.6", "us-west-2", "us-west-2=10.2.0.5,10.2.0.6",
-            "eu-west-1=10.3.0.5,10.3.0.6", "2", "", "", "", "15/main", "5432/", " 8080/health ", "", "", "",
+            "eu-west-1=10.3.0.5,10.3.0.6", "2", "", "", "", "15/main", "5432/", " 8080/health ", "maybe", "Yes", "", "",
+            "", "",
         ]
         let bench = try Bench(terminal: { FakeTerminal(isInteractive: true, lines: lines) })
         let asked = await bench.run(["init", "--dir", bench.path("acme")])
         #expect(asked.code == 0, "\(asked.output)\(asked.error)")
         let told = try Bench()
-        #expect(await set(told, Self.regions + ["--web", "8080/health", "--postgres", "15"]).code == 0)
+        #expect(
+            await set(told, Self.regions + ["--web", "8080/health", "--postgres", "15", "--needs-database"]).code == 0
+        )
         let paths = ["shop.yaml", "agents/us-east-1.yaml", "operator/config.yaml"]
         let (first, second) = (try files(bench.path("acme")), try files(told.path("acme")))
         for path in paths { #expect(first[path] == second[path] && first[path] != nil) }
@@ -259,6 +279,8 @@ struct InitTests {
         (regions + ["--postgres", "14/main"], "15 or newer"),
         (regions + ["--writes", "80"], "no failover would succeed"),
         (regions + ["--web", "health"], "--web: write PORT"),
+        (regions + ["--start-time", "soon"], "--start-time: write a duration"),
+        (regions + ["--start-time", "6m"], "--start-time: write at most 5m"),
         (regions + ["--writes", "0"], "--writes: "),
         (regions + ["--dns-server", "ns1"], "--dns is missing"),
         (regions + ["--dns", "shop.example.com", "--dns-server", "ns1"], "--dns-key: "),

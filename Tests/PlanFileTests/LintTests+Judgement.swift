@@ -156,6 +156,30 @@ extension LintTests {
         ),
         LintSample("{{region.endpoints.web}}", "https://example.com", "warning not-regional checks.web.with"),
         LintSample(
+            "critical: true",
+            "critical: true, only_active: true",
+            "error not-regional checks.web.from",
+            "warning no-restart-grace scenarios.region-failure.when",
+            "warning start-not-awaited scenarios.region-failure.runbook"
+        ),
+        LintSample(
+            "critical: true",
+            "critical: true, only_active: true",
+            and: [
+                [
+                    "checks:\n",
+                    "checks:\n  host: {uses: tcp, with: {host: \"{{region}}\", port: 443, allow_refused: true}, "
+                        + "critical: true, from: vantage}\n",
+                ],
+                ["[failed, unreachable]", "[failed, unreachable], restart_grace: 2m"],
+                [
+                    "communications:",
+                    "      - {id: verify, uses: http.verify, with: {url: \"{{target.endpoints.web}}\"}, needs: dns, "
+                        + "retry: {attempts: 7}}\ncommunications:",
+                ],
+            ]
+        ),
+        LintSample(
             "checks:\n",
             "checks:\n"
                 + (1...2047).map { "  c\($0): {uses: hook, with: {hook: \"{{region}}\"}, from: vantage}\n" }.joined(),

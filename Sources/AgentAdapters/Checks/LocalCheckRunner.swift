@@ -108,6 +108,9 @@ package struct LocalCheckRunner: CheckRunner {
                 took: ContinuousClock.now - start,
                 figures: figures
             )
+        case .failure(let failure) where failure.isRefused && check.with["allow_refused"] == .flag(true):
+            let summary = "\(host) is reachable, and nothing listens on port \(port)"
+            return Observation(outcome: .passed, summary: summary, took: ContinuousClock.now - start)
         case .failure(let failure):
             return Observation(
                 outcome: failure.isOurs ? .notRun : .failed,

@@ -34,7 +34,8 @@ struct ScenarioChapter {
             checks.isEmpty
             ? "the active region is \(trigger.verdicts.map(\.rawValue).joined(separator: " or "))"
             : "the check \(checks) is down"
-        let when = "When \(cause)\(trigger.standing.map { " for \($0.text)" } ?? "")"
+        let grace = trigger.restartGrace.map { " (for \($0.text) if all its agents still report)" } ?? ""
+        let when = "When \(cause)\(trigger.standing.map { " for \($0.text)" } ?? "")\(grace)"
         guard scenario.mode == .approval else { return [.text("\(when), Holdfast pages you and starts it by itself.")] }
         return [
             .text("\(when), Holdfast pages you with a question. Read it in "), .code("holdfast status"),

@@ -12,6 +12,7 @@ struct ClusterOutline: Hashable, Sendable {
     let writePorts: [UInt16]
     let postgres: PostgresSetUp?
     let page: WebPage
+    let startup: Startup
     /// The command that makes a region ready, with its arguments; may be empty.
     let takeOver: [String]
     let dns: DNSOutline?
@@ -24,6 +25,17 @@ struct ClusterOutline: Hashable, Sendable {
 
     /// Without a witness, or with a single agent in a region, controllers move nothing by themselves.
     var isAutomatic: Bool { witness != nil && regions.allSatisfy { $0.hosts.count > 1 } }
+}
+
+/// What the application needs to start and to serve its page.
+struct Startup: Hashable, Sendable {
+    /// It answers only where it is active: in the standby it is stopped, or keeps crashing.
+    let needsDatabase: Bool
+    /// How long a restart may take before it starts a failover; `nil` where it gets no time.
+    let time: Duration?
+
+    /// As long as the first plan waits for the hook, and for the page.
+    static let longest = Duration.seconds(300)
 }
 
 /// A region and its hosts, as people write them: `us-east-1=10.1.0.5,10.1.0.6`.

@@ -50,7 +50,9 @@ struct FirstPlan {
     private static func regions(_ outline: ClusterOutline) throws(CommandFailure) -> String {
         func serving(_ region: RegionHosts, _ role: String) throws(CommandFailure) -> String {
             let web = try JSONText.line(of: outline.page.origin(on: region.first))
-            return "  \(region.region): {role: \(role), endpoints: {web: \(web)}}\n"
+            let address = try JSONText.line(of: "\(region.first.inURL):\(outline.page.port)")
+            let host = outline.startup.needsDatabase ? ", host: \(address)" : ""
+            return "  \(region.region): {role: \(role), endpoints: {web: \(web)\(host)}}\n"
         }
         let witness = outline.witness.map { "  \($0.region): {role: witness}\n" } ?? ""
         return try "regions:\n" + serving(outline.active, "active") + serving(outline.standby, "standby") + witness
@@ -65,15 +67,27 @@ struct FirstPlan {
 
             """
         }
+        let purpose =
+            outline.startup.needsDatabase
+            ? "the application itself" : "a page that needs no database: the standby's is fenced"
+        let standby = """
+                only_active: true                    # the standby's database is fenced, so it cannot answer there
+              host:                                  # can the standby be reached? Nothing has to listen there
+                uses: tcp
+                with: {address: "{{region.endpoints.host}}", allow_refused: true}
+                critical: true
+                from: [vantage]
+
+            """
         return """
             checks:
-              web:                                   # a page that needs no database: the standby's is fenced
+              web:                                   # \(purpose)
                 uses: http
                 with: {url: \(url)}
                 critical: true
                 from: [local, vantage]               # from inside the region and from the others
 
-            """ + (database ?? "")
+            """ + (outline.startup.needsDatabase ? standby : "") + (database ?? "")
     }
 
     private static func dns(_ outline: ClusterOutline) throws(CommandFailure) -> String {
@@ -127,10 +141,11 @@ struct FirstPlan {
             outline.isAutomatic
             ? "automatic                      # `approval` asks a person first"
             : "approval                       # automatic needs a witness, and two agents in every region"
+        let grace = outline.startup.time.map { ", restart_grace: \($0.text)" } ?? ""
         let failure = """
             scenarios:
               region-failure:
-                when: {region: active, verdict: [failed, unreachable]}
+                when: {region: active, verdict: [failed, unreachable]\(grace)}
                 mode: \(mode)
                 runbook:
             \(try steps(outline, isPlanned: false))
@@ -182,7 +197,9 @@ struct FirstPlan {
             add("dns", "dns.failover", with: parameters, "retry: {attempts: 7, backoff: 2s}")
         }
         let page = try JSONText.line(of: "{{target.endpoints.web}}\(outline.page.path)")
-        add("verify", "http.verify", with: "url: \(page)", "timeout: 10s", "retry: {attempts: 5, backoff: 2s}")
+        let retry =
+            "retry: {attempts: 35, backoff: 2s, longest_backoff: 10s}   # five minutes for the application to start"
+        add("verify", "http.verify", with: "url: \(page)", "timeout: 10s", retry)
         if isPlanned, let source = database(in: "source") {
             add("rejoin", "postgres.rejoin", with: source, "on_failure: continue")
         }

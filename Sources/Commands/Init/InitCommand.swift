@@ -37,6 +37,11 @@ struct InitCommand: RunnableCommand {
         try output.show(report, in: environment, as: report.lines(outline))
         guard output.output == .text else { return }
         for warning in plan.warnings { environment.warn("\(report.plan): \(warning.message)") }
+        if outline.startup.needsDatabase, outline.takeOver.isEmpty {
+            environment.warn(
+                "no step starts the application after a move: add --take-over, or have its service restart without a limit"
+            )
+        }
         if outline.controllers.isSingle { environment.warn(SetUp.singleController) }
     }
 }
@@ -54,11 +59,14 @@ private struct InitReport: Encodable {
     func lines(_ outline: ClusterOutline) -> [StyledText] {
         let isForgotten = outline.postgres == nil && outline.takeOver.isEmpty && outline.writePorts.contains(5432)
         let database = "This plan promotes no database. For PostgreSQL, remove \(directory) and add --postgres 15/main."
+        let standby =
+            "The page must answer in the standby, without a database. If it cannot, remove \(directory) and add --needs-database."
         return [StyledText("\(directory) has the cluster \(outline.cluster). Next:", .good)]
             + steps.enumerated().flatMap { index, step in
                 [StyledText("\(index + 1). \(step.title)"), StyledText("   \(step.command)", .strong)]
             }
             + (isForgotten ? [StyledText(database, .warning)] : [])
+            + (outline.postgres == nil || outline.startup.needsDatabase ? [] : [StyledText(standby)])
             + [
                 StyledText("At any time, holdfast check says what is done and what comes next."),
                 StyledText("Keep \(directory) safe and off the hosts: it has their keys, and can issue certificates."),
@@ -138,6 +146,20 @@ struct InitOptions: ParsableArguments {
 
     @Option(help: ArgumentHelp("The page that shows that a region is well; by default 80/.", valueName: "port/path"))
     var web: String?
+
+    @Flag(
+        help:
+            "The application cannot start, or serve that page, without its database. It may then be stopped in the standby."
+    )
+    var needsDatabase = false
+
+    @Option(
+        help: ArgumentHelp(
+            "How long a restart of the application may take before it starts a failover; by default 2m with --needs-database, else 0s.",
+            valueName: "duration"
+        )
+    )
+    var startTime: String?
 
     @Option(
         help: ArgumentHelp(

@@ -40,6 +40,7 @@ extension InitOptions {
         let page = try await interview.answer(Questions.web, given: web) { text throws(CommandFailure) in
             try WebPage(text, closed: writes)
         }
+        let startup = try await startup(interview)
         let takeOver = try await interview.answer(Questions.takeOver, given: takeOver) { text in
             text.split(whereSeparator: \.isWhitespace).map(String.init)
         }
@@ -53,11 +54,27 @@ extension InitOptions {
             writePorts: writes,
             postgres: postgres,
             page: page,
+            startup: startup,
             takeOver: takeOver,
             dns: try await dnsOutline(interview),
             alerts: try await interview.answer(Questions.alerts, given: alerts, as: Self.url),
             operatorName: try operatorName(in: environment)
         )
+    }
+
+    private func startup(_ interview: Interview) async throws(CommandFailure) -> Startup {
+        let needs = try await interview.answer(
+            Questions.needsDatabase,
+            given: needsDatabase ? "yes" : nil,
+            as: Self.yesOrNo
+        )
+        let time = try await interview.answer(
+            Questions.startTime(usual: needs ? "2m" : "0s"),
+            given: startTime,
+            as: Self.startTime
+        )
+        // Lint warns where such an application's plan does not say.
+        return Startup(needsDatabase: needs, time: time > .zero || needs ? time : nil)
     }
 
     private func dnsOutline(_ interview: Interview) async throws(CommandFailure) -> DNSOutline? {
@@ -116,6 +133,25 @@ extension InitOptions {
             throw CommandFailure(.usage, "\"\(text)\" is not a host name, such as shop.example.com")
         }
         return HostName.canonical(text)
+    }
+
+    private static func yesOrNo(_ text: String) throws(CommandFailure) -> Bool {
+        switch text.lowercased() {
+        case "yes", "y": true
+        case "no", "n": false
+        case _: throw CommandFailure(.usage, "write yes or no")
+        }
+    }
+
+    private static func startTime(_ text: String) throws(CommandFailure) -> Duration {
+        guard let time = Duration(text: text), time >= .zero else {
+            throw CommandFailure(.usage, "write a duration, such as 90s or 2m")
+        }
+        guard time <= Startup.longest else {
+            let advice = "for more, raise restart_grace and the times of take-over and verify in the plan afterwards"
+            throw CommandFailure(.usage, "write at most \(Startup.longest.text); \(advice)")
+        }
+        return time
     }
 
     private static func count(_ text: String) throws(CommandFailure) -> Int {
@@ -224,6 +260,18 @@ private enum Questions {
         text: "Web page that shows that a region is well (PORT/PATH)",
         usual: "80/"
     )
+    static let needsDatabase = Question(
+        option: "--needs-database",
+        text: "Does the application need its database to start, or to serve that page? Most do (yes or no)",
+        usual: "no"
+    )
+    static func startTime(usual: String) -> Question {
+        Question(
+            option: "--start-time",
+            text: "Time that a restart of the application may take before it starts a failover",
+            usual: usual
+        )
+    }
     static let takeOver = Question(
         option: "--take-over",
         text: "Command with which a region takes over, on its first host (none: add steps to the plan)"

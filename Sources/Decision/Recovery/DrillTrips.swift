@@ -72,7 +72,9 @@ extension Recovery {
             return
         }
         lookAgain()
-        guard now.wall >= due + Self.patience, !denials.contains(where: { $0.gate == .freeze }),
+        // Trouble makes it due at once, but not before the move there has ended.
+        let wantedSince = [due, cluster.presentMove(of: state)?.state.endedAt, state.lossSince].compactMap(\.self).max()
+        guard now.wall >= (wantedSince ?? due) + Self.patience, !denials.contains(where: { $0.gate == .freeze }),
             let execution = state.drills[trip.drill]?.last?.execution
         else { return }
         raiseOnce(

@@ -100,6 +100,8 @@ struct Recovery: Room {
         let waits = cluster.applications.values.contains { state in
             state.openProposal != nil || state.freeze != nil || state.isHeld
                 || state.plan.scenarios.contains { $0.when.standing != nil }
+                || state.plan.scenarios.contains { $0.when.restartGrace != nil }
+                    && state.verdicts[state.assignment.region] != .healthy
         }
         guard !waits, cluster.freeze == nil else { return now.instant }
         let steps = executions.wakes.values + hooks.inspections.values.map(\.deadline)

@@ -217,6 +217,12 @@ extension Recovery {
         return now - since >= state.plan.detection.confirm
     }
 
+    /// How long the verdict on the region has to stand before the trigger starts its scenario; `nil` if it starts at once.
+    func delay(of trigger: Trigger, on region: RegionID, of application: ApplicationID) -> Duration? {
+        let mayBeRestarting = watch.assessment(of: region, for: application)?.isFullyHeard == true
+        return [trigger.standing, mayBeRestarting ? trigger.restartGrace : nil].compactMap(\.self).max()
+    }
+
     /// Whether the verdict has stood as long as the trigger asks for.
     fileprivate func hasStood(
         _ trigger: Trigger,
@@ -224,12 +230,13 @@ extension Recovery {
         of application: ApplicationID,
         at now: Instant
     ) -> Bool {
-        guard let standing = trigger.standing else { return true }
-        guard let since = watch.verdicts.judges[JudgedPair(application: application, region: region)]?.standingSince
-        else {
-            return false
-        }
-        return now - since >= standing
+        guard let delay = delay(of: trigger, on: region, of: application) else { return true }
+        guard let judge = watch.verdicts.judges[JudgedPair(application: application, region: region)],
+            let since = judge.standingSince,
+            // The others may have reached their verdict a moment before this controller.
+            judge.standing != .healthy || judge.assessment?.verdict == .healthy
+        else { return false }
+        return now - since >= delay
     }
 }
 

@@ -48,9 +48,12 @@ package struct Assessment: Hashable, Sendable {
         local.filter(\.isAllHeard).map { $0.text(at: .boot) } + votes.filter { $0.vote == .up }.map(\.text)
     }
 
+    /// Every expected agent of the region is heard: its hosts are up.
+    var isFullyHeard: Bool { local.contains(where: \.isAllHeard) }
+
     /// A region whose pages answer with errors has failed too, and people look for dead hosts.
     func hints(by plan: Plan) -> [String] {
-        guard verdict == .failed, local.contains(where: \.isAllHeard), !failingChecks.isEmpty,
+        guard verdict == .failed, isFullyHeard, !failingChecks.isEmpty,
             failingChecks.allSatisfy({ plan.check($0)?.uses.kind == .http })
         else { return [] }
         return ["its hosts are up, and only its web checks fail: was something deployed there?"]
@@ -112,6 +115,8 @@ package struct JudgedRegion: Hashable, Sendable {
     /// Whether it is being left as degraded. What fails behind its fence failed before that closed for the move, so it counts; and others
     /// saw the region up all the time, so their votes prove no recovery.
     var isLeftAsDegraded = false
+    /// The checks that a move makes fail there now.
+    var allowance = MoveAllowance.none
     /// Where the judging controller stands.
     package var controllerRegion: RegionID
 
@@ -128,4 +133,7 @@ package struct JudgedRegion: Hashable, Sendable {
         self.hasOpenProposal = hasOpenProposal
         self.controllerRegion = controllerRegion
     }
+
+    /// Whether the check says anything about a region in this role.
+    func isJudged(by check: CheckDefinition) -> Bool { isActive || check.isOnlyForActive != true }
 }

@@ -96,14 +96,17 @@ private struct CriticalAgent {
 extension AgentView {
     /// The critical checks of its own region that went down and are not up again, as far as they count.
     fileprivate func criticalDown(in subject: JudgedRegion) -> [CheckReport] {
-        isBehindFence(in: subject) ? [] : allCriticalDown(in: subject)
+        guard !isBehindFence(in: subject) else { return [] }
+        return allCriticalDown(in: subject).filter {
+            subject.plan.check($0.check).map(subject.allowance.covers) != true
+        }
     }
 
     fileprivate func hasTrouble(in subject: JudgedRegion) -> Bool { !criticalDown(in: subject).isEmpty }
 
-    /// Failures here do not count, because the guardian is fenced: they speak neither against the region nor for it.
+    /// Failures here do not count, because the guardian is fenced or a move causes them: they speak neither against the region nor for it.
     fileprivate func isExcused(in subject: JudgedRegion) -> Bool {
-        isBehindFence(in: subject) && !allCriticalDown(in: subject).isEmpty
+        !hasTrouble(in: subject) && !allCriticalDown(in: subject).isEmpty
     }
 
     private func isBehindFence(in subject: JudgedRegion) -> Bool {
@@ -113,7 +116,7 @@ extension AgentView {
     private func allCriticalDown(in subject: JudgedRegion) -> [CheckReport] {
         reports(on: subject.plan.application, subject: subject.region).filter { report in
             guard report.status == .down, let check = subject.plan.check(report.check) else { return false }
-            return check.isLocalCritical && (subject.isActive || check.isOnlyForActive != true)
+            return check.isLocalCritical && subject.isJudged(by: check)
         }
     }
 }

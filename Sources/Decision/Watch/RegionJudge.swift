@@ -22,6 +22,7 @@ package struct RegionJudge: Sendable {
     private var seenUp = Run()
     private var trouble = Run()
     private var well = Run()
+    private var allowance = LingeringAllowance()
     /// The evidence of the last judgement.
     private var picture: Picture?
 
@@ -61,9 +62,13 @@ package struct RegionJudge: Sendable {
         at now: Instant,
         _ subject: @autoclosure () -> JudgedRegion
     ) {
-        if picture != self.picture || assessment == nil {
+        if picture != self.picture || assessment == nil || allowance.endsAt.map({ $0 <= now }) == true {
             self.picture = picture
-            assessment = assess(subject(), agents: agents, at: now)
+            let subject = subject()
+            // What a move did to the region that it has left is a standby's trouble.
+            if !subject.isActive { allowance = LingeringAllowance() }
+            allowance.follow(subject.isActive ? picture.allowance : .none, of: subject.plan, at: now)
+            assessment = assess(subject, agents: agents, at: now)
         }
         conclude(by: picture.detection, at: now)
     }
@@ -82,6 +87,7 @@ package struct RegionJudge: Sendable {
         [
             suspected(by: detection)?.at, trouble.since.map { $0 + detection.recover },
             assessment?.since.map { $0 + detection.confirm }, standingSince.map { $0 + detection.confirm },
+            allowance.endsAt,
         ].compactMap { $0 }
     }
 
@@ -137,7 +143,13 @@ package struct RegionJudge: Sendable {
     private mutating func assess(_ subject: JudgedRegion, agents: [AgentView], at now: Instant) -> Assessment {
         var subject = subject
         subject.isLeftAsDegraded = subject.hasOpenProposal && standing == .degraded
-        let local = LocalView(of: subject, agents: agents, at: now)
+        subject.allowance = allowance.value
+        var local = LocalView(of: subject, agents: agents, at: now)
+        // No runbook makes agents fall silent.
+        if subject.allowance == .allChecks, !local.hasReported {
+            subject.allowance = .onlyActiveChecks
+            local = LocalView(of: subject, agents: agents, at: now)
+        }
         let vantage = vantageRegions(of: subject).map { region in
             (region, VantageView(of: subject, from: region, agents: agents, at: now))
         }
@@ -279,6 +291,7 @@ package struct Picture: Hashable, Sendable {
     private var planVersion: PlanVersion
     private var activeRegion: RegionID
     private var hasOpenProposal: Bool
+    private(set) var allowance: MoveAllowance
     private(set) var detection: Detection
     private var agents: [Glance]
 
@@ -302,6 +315,7 @@ package struct Picture: Hashable, Sendable {
         planVersion: PlanVersion,
         activeRegion: RegionID,
         hasOpenProposal: Bool,
+        allowance: MoveAllowance = .none,
         detection: Detection,
         agents: [AgentView],
         at now: Instant
@@ -309,6 +323,7 @@ package struct Picture: Hashable, Sendable {
         self.planVersion = planVersion
         self.activeRegion = activeRegion
         self.hasOpenProposal = hasOpenProposal
+        self.allowance = allowance
         self.detection = detection
         let silence = detection.silenceAfter
         self.agents = agents.indices.map {

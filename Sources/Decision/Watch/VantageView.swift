@@ -90,7 +90,9 @@ private struct AgentVote {
         _ down: [CheckReport],
         isInTouch: Bool
     ) -> Sight {
-        guard !reports.isEmpty else { return .abstains("runs no vantage check of it") }
+        guard !reports.isEmpty else {
+            return .abstains(subject.allowance == .none ? "runs no vantage check of it" : "a move is under way")
+        }
         let bad = down.filter { agent.badSince($0) != nil }
         guard !bad.isEmpty else {
             return reports.allSatisfy { $0.status == .up } ? .up : .abstains("checks not decided")
@@ -106,7 +108,9 @@ private struct AgentVote {
 extension AgentView {
     fileprivate func criticalVantageReports(of subject: JudgedRegion) -> [CheckReport] {
         reports(on: subject.plan.application, subject: subject.region).filter { report in
-            subject.plan.check(report.check)?.isVantageCritical == true && subject.plan.isFresh(report)
+            guard let check = subject.plan.check(report.check), check.isVantageCritical, subject.isJudged(by: check)
+            else { return false }
+            return subject.plan.isFresh(report) && (report.status == .up || !subject.allowance.covers(check))
         }
     }
 

@@ -114,6 +114,11 @@ extension CheckKind {
                 .optional("host", .host, "a host name or address"),
                 .optional("port", .number(1...65_535), "the port"),
                 .optional("address", .host, "host and port in one, for example {{region.endpoints.database}}"),
+                .optional(
+                    "allow_refused",
+                    .flag,
+                    "true: a refused connection passes too, because it shows that the host can be reached"
+                ),
             ],
             alternatives: [["host", "port"], ["address"]]
         )

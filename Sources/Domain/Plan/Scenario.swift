@@ -35,6 +35,8 @@ package struct Trigger: Hashable, Codable, Sendable {
     package var checks: [CheckID]
     /// How long the verdict must have stood beyond its own confirmation.
     package var standing: Duration?
+    /// The same while every agent of the region reports, so that the application may only be restarting.
+    package var restartGrace: Duration?
 
     package init(verdicts: [Verdict], checks: [CheckID] = [], standing: Duration? = nil) {
         self.verdicts = verdicts

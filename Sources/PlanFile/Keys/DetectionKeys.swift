@@ -53,7 +53,7 @@ extension CheckDefinition {
             "only_active",
             \.isOnlyForActive,
             .flag,
-            "true: it holds no failover, as for a CDN that all regions share",
+            "true: it does not count in a standby, as for an application that needs its database, or a shared CDN",
             default: "`false`"
         ),
         .optional("down_after", \.downAfter, .wholeNumber, "so many failures in a row make it down"),

@@ -42,7 +42,13 @@ extension Trigger {
         },
         .optional("verdict", \.verdicts, .choices(), "the verdicts that start it"),
         .optional("checks", \.checks, .list(of: .name), "for `degraded`: one of these checks must be down"),
-        .optional("for", \.standing, .duration, "how long the verdict must stand after its own confirmation")
+        .optional("for", \.standing, .duration, "how long the verdict must stand after its own confirmation"),
+        .optional(
+            "restart_grace",
+            \.restartGrace,
+            .duration,
+            "how long it must stand while all agents of the region report: the application may only be restarting"
+        )
     )
 
     /// Where only the loss of the region starts a scenario, it moves the application unless the plan says otherwise.

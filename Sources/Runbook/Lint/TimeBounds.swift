@@ -58,7 +58,7 @@ extension [Step] {
 /// - *silent*: `silence_after + q`, since the last report may have been under way.
 /// - *verdict*: the later of both, and `confirm`. That is counted from the first bad result where every agent of a vantage
 ///   region turns at once; where they turn one by one the region abstains in between, and only from there is it sure.
-/// - *proposal*: the trigger's `for`, then `2 q`: verdicts are published, the leader proposes.
+/// - *proposal*: the trigger's `for`, or its `restart_grace` if that is longer and the agents still report; then `2 q`: verdicts are published, the leader proposes.
 /// - *votes*: `longestHold` after the last grant. To a silent region that was at most `q` after the failure, so it runs side
 ///   by side with detection. To a region whose agents still report it is as late as `q` after the proposal.
 /// - *commit*: `2 q`: votes, and the leader's transaction.
@@ -97,7 +97,8 @@ package struct FailoverBound: Hashable, Sendable {
         let hold = plan.longestHold
         self.verdict = max(whenSilent, whenReporting)
         commitWhenSilent = max(whenSilent + standing + roundTrip * 2, roundTrip + hold) + roundTrip * 2
-        commitWhenReporting = whenReporting + standing + roundTrip * 3 + hold + roundTrip * 2
+        let grace = max(standing, scenario.when.restartGrace ?? .zero)
+        commitWhenReporting = whenReporting + grace + roundTrip * 3 + hold + roundTrip * 2
         let longHold = plan.fencing == .lease ? detection.handOver.longestHold : .zero
         commitAfterPlannedStop = max(commitWhenSilent, commitWhenReporting, longHold + roundTrip * 2)
     }
@@ -123,9 +124,13 @@ extension Step {
     /// How long it can take, but for people.
     package var longest: Duration {
         guard !asksPeople else { return .zero }
-        let tries = min(max(1, retry.attempts), Self.mostTries)
-        return (1..<tries).reduce(timeout * tries) { $0 + retry.wait(afterFailures: $1) }
+        return timeout * tries + backoffs
     }
+
+    /// The waits between all its tries, together.
+    var backoffs: Duration { (1..<tries).reduce(.zero) { $0 + retry.wait(afterFailures: $1) } }
+
+    private var tries: Int { min(max(1, retry.attempts), Self.mostTries) }
 
     /// It may have to copy all data, and interrupts no one.
     fileprivate var makesStandby: Bool {

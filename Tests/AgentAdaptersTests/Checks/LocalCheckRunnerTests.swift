@@ -95,4 +95,11 @@ struct LocalCheckRunnerTests {
         }
         #expect(await check("tcp", ["address": "127.0.0.1:1"]).outcome == .failed)
     }
+
+    @Test func onlyARefusalCanBeAllowed() async {
+        #expect(await check("tcp", ["address": "127.0.0.1:1", "allow_refused": true]).outcome == .passed)
+        #expect(await check("tcp", ["address": "127.0.0.1:1", "allow_refused": false]).outcome == .failed)
+        // The kernel has no route for TCP to the broadcast address of loopback, and sends nothing.
+        #expect(await check("tcp", ["address": "127.255.255.255:1", "allow_refused": true]).outcome == .failed)
+    }
 }

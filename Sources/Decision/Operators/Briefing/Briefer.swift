@@ -229,7 +229,8 @@ struct Briefer {
         }
         if holds.isEmpty, let scenario {
             var briefing = make(.patience, verdict.plainly(active), next: explanation(of: active))
-            let lasting = scenario.when.standing.map { " when this has lasted \($0.text)" } ?? ""
+            let delay = recovery.delay(of: scenario.when, on: active, of: application)
+            let lasting = delay.map { " when this has lasted \($0.text)" } ?? ""
             briefing.waitsFor = "the scenario \(scenario.id), which starts by itself\(lasting)"
             return briefing
         }

@@ -12,7 +12,7 @@ extension FindingCode {
 /// A check must be run somewhere, look at the region it is about, and not flap.
 struct CheckRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        context.plan.checks.flatMap { thresholds($0) + places($0) } + number(context)
+        context.plan.checks.flatMap { thresholds($0) + places($0, context) } + number(context)
     }
 
     private func thresholds(_ check: CheckDefinition) -> [Finding] {
@@ -30,7 +30,7 @@ struct CheckRule: LintRule {
         return [Finding(.warning, .badThreshold, at: path["up_after"], message)]
     }
 
-    private func places(_ check: CheckDefinition) -> [Finding] {
+    private func places(_ check: CheckDefinition, _ context: LintContext) -> [Finding] {
         let path = LintContext.checks[check.id]
         guard !check.from.isEmpty else {
             return [Finding(.error, .runsNowhere, at: path["from"], "no agent runs it; write from: [local, vantage]")]
@@ -40,9 +40,12 @@ struct CheckRule: LintRule {
             let message = "AWS does not show whether customers reach the region; write from: local"
             return [Finding(.error, .notRegional, at: path["from"], message)]
         }
-        guard check.isOnlyForActive != true || !check.from.contains(.vantage) else {
-            let message =
-                "other regions must be able to tell whether the standby is up; write from: local, or remove only_active"
+        let seesStandby = context.vantageChecks.contains { $0.isOnlyForActive != true }
+        guard check.isOnlyForActive != true || !check.from.contains(.vantage) || seesStandby else {
+            let message = """
+                other regions must be able to tell whether the standby is up; add a check of the same port: \
+                {uses: tcp, with: {address: …, allow_refused: true}, critical: true, from: vantage}
+                """
             return [Finding(.error, .notRegional, at: path["from"], message)]
         }
         guard check.uses.kind?.findsItsRegion != true else { return [] }
@@ -83,6 +86,11 @@ struct CheckRule: LintRule {
     }
 
     private static let results = 1...100
+}
+
+extension LintContext {
+    /// A check by which other regions judge an application that answers only where it is active, so that every move has to start it.
+    var checkOfActiveApplication: CheckDefinition? { vantageChecks.first { $0.isOnlyForActive == true } }
 }
 
 extension LintFacts {

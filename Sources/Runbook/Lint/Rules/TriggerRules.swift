@@ -3,6 +3,7 @@ import Domain
 extension FindingCode {
     package static let badTrigger: FindingCode = "bad-trigger"
     package static let forTooShort: FindingCode = "for-too-short"
+    package static let noRestartGrace: FindingCode = "no-restart-grace"
     package static let needsApproval: FindingCode = "needs-approval"
     package static let noVantageCheck: FindingCode = "no-vantage-check"
     package static let tooFewAgents: FindingCode = "too-few-agents"
@@ -15,7 +16,9 @@ extension FindingCode {
 /// (safety contract, 3.2, 3.3).
 struct TriggerRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        context.runbooks.flatMap { verdicts(of: $0) + standing(of: $0, context) + checks(of: $0, context) }
+        context.runbooks.flatMap {
+            verdicts(of: $0) + standing(of: $0, context) + grace(of: $0, context) + checks(of: $0, context)
+        }
     }
 
     private func verdicts(of runbook: LintRunbook) -> [Finding] {
@@ -48,6 +51,20 @@ struct TriggerRule: LintRule {
         let message =
             "a scenario for degraded must wait at least as long as detection.confirm; write for: \(confirm.text) or more"
         return [Finding(.error, .forTooShort, at: runbook.path["when"]["for"], message)]
+    }
+
+    private func grace(of runbook: LintRunbook, _ context: LintContext) -> [Finding] {
+        let (scenario, path) = (runbook.scenario, runbook.path["when"])
+        if let grace = scenario.when.restartGrace {
+            guard grace < .zero else { return [] }
+            return [Finding(.error, .notPositive, at: path["restart_grace"], "must not be negative")]
+        }
+        guard scenario.movesRegion, scenario.mode == .automatic, scenario.when.verdicts.contains(.failed),
+            scenario.when.standing == nil, let check = context.checkOfActiveApplication
+        else { return [] }
+        let message =
+            "a restart of the application or its database fails check \(check.id), and starts a failover; write restart_grace: 2m"
+        return [Finding(.warning, .noRestartGrace, at: path, message)]
     }
 
     private func checks(of runbook: LintRunbook, _ context: LintContext) -> [Finding] {

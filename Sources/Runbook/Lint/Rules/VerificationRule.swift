@@ -4,6 +4,7 @@ extension FindingCode {
     package static let verifyPinnedFirst: FindingCode = "verify-pinned-first"
     package static let nothingToPin: FindingCode = "nothing-to-pin"
     package static let verifyBesideMove: FindingCode = "verify-beside-move"
+    package static let startNotAwaited: FindingCode = "start-not-awaited"
 }
 
 /// After a change of DNS the target itself is verified first, since resolvers may still lead to the old side (rule C6).
@@ -18,9 +19,24 @@ struct VerificationRule: LintRule {
                     + (isPinned(step)
                         ? addresses(for: step, at: path, context)
                         : order(of: step, at: path, runbook, context))
-            }
+            } + start(in: runbook, context)
         }
     }
+
+    /// The application's checks count from the end of the runbook on: if it is still starting then, the move pages as an outage.
+    private func start(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
+        guard runbook.scenario.movesRegion, let check = context.checkOfActiveApplication else { return [] }
+        // A port on which nothing listens fails each try at once.
+        let waits = runbook.steps(.httpVerify).map { step, _ in step.backoffs }
+        guard !waits.contains(where: { $0 >= Self.usualStart }) else { return [] }
+        let message = """
+            check \(check.id) passes only when the application has started, and no http.verify step waits \(Self.usualStart.text) for that; \
+            give one retry: {attempts: 35, backoff: 2s, longest_backoff: 10s}
+            """
+        return [Finding(.warning, .startNotAwaited, at: runbook.path["runbook"], message)]
+    }
+
+    private static let usualStart = Duration.seconds(60)
 
     /// Where neither waits for the other, the order was probably forgotten.
     private func beside(_ step: Step, at path: PlanPath, _ moves: [StepID], _ runbook: LintRunbook) -> [Finding] {
