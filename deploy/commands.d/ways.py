@@ -76,6 +76,7 @@ WAYS = {
 NOT_RUN = {
     "deploy/test": "it is run for every commit",
     "deploy/prove": "it runs this",
+    "deploy/applications": "deploy/prove runs it",
     "deploy/package": "deploy/package.d/test --from-clone runs it",
     "deploy/package.d/test": "deploy/prove runs it",
     "deploy/end-to-end": "deploy/prove runs all scenarios",

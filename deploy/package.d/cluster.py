@@ -25,13 +25,22 @@ CLONE_NEWNET = 0x40000000
 
 
 def set_up(company: Company, options: str = "") -> None:
-    """Nothing is typed but what `holdfast check` names."""
-    began, typed = time.monotonic(), [INIT + options]
-    company.desk.type(typed[0]).must_be(DONE)
+    began = time.monotonic()
+    company.desk.type(INIT + options).must_be(DONE)
+    commands = 1 + len(follow_check(company))
+    wait_until_guarded(company)
+    waits = pauses(company.east, began)
+    print(f"   {commands} commands, {time.monotonic() - began:.0f} s; orders waited {[round(one, 1) for one in waits]} s", flush=True)
+
+
+def follow_check(company: Company) -> list[str]:
+    """Types what `holdfast check` names, and nothing else, until every step is done. Returns those commands."""
+    began = time.monotonic()
+    typed: list[str] = []
     while True:
         view = company.desk.type("holdfast check --output json").view
         if all(step["isDone"] for step in view["steps"]):
-            break
+            return typed
         if view["obstacles"]:
             expect(time.monotonic() - began < 600, f"the obstacles go away: {view['obstacles']}")
             continue
@@ -42,9 +51,6 @@ def set_up(company: Company, options: str = "") -> None:
         while (answer := company.desk.type(view["next"])).code == NO_LEADER and time.monotonic() < end:
             time.sleep(1)
         answer.must_be(DONE)
-    wait_until_guarded(company)
-    waits = pauses(company.east, began)
-    print(f"   {len(typed)} commands, {time.monotonic() - began:.0f} s; orders waited {[round(one, 1) for one in waits]} s", flush=True)
 
 
 def wait_until_guarded(company: Company) -> None:

@@ -25,7 +25,6 @@ ZONE = f"""$TTL 5
 @ IN SOA ns1 hostmaster 1 3600 600 86400 5
 @ IN NS ns1
 ns1 IN A {DESK}
-shop IN A {EAST[0]}
 """
 SHOP = {"port": 5432, "asks_database": False, "certificate": None, "page": "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"}
 #: Debian's programs in the places, and under the unit, of the PostgreSQL project's RPM packages. These make no data directory.
@@ -72,14 +71,20 @@ def make_image(work: Path, base: Path, packages: Path) -> None:
     image.apt("update")
     image.apt("install", "--no-install-recommends", *SOFTWARE, *(f"/opt/packages/{file.name}" for file in packages.glob("*.deb")))
     image.apt("install", "--download-only", "etcd-server", "etcd-client")
-    image.run("sh", "-ec", """systemctl disable named postgresql; : >/etc/machine-id
-        ssh-keygen -q -N '' -t ed25519 -f /root/.ssh/id_ed25519; cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys
-        echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts""")
+    image.run("systemctl", "disable", "named", "postgresql")
+    prepare_copies(image)
     image.write("etc/apt/apt.conf.d/offline", 'Acquire::Retries "0";\nAcquire::http::Timeout "1";\n')
-    image.write("etc/resolv.conf", f"nameserver {DESK}\n")
     image.write("etc/shop.json", json.dumps(SHOP))
     image.write("etc/systemd/system/shop.service", "[Service]\nExecStart=python3 /opt/shop.py\n[Install]\nWantedBy=multi-user.target\n")
     run("umount", "--recursive", image.root)
+
+
+def prepare_copies(image: Host) -> None:
+    """Each copy is a machine of its own that asks the desk for names, and that root reaches from the others by ssh."""
+    image.run("sh", "-ec", """: >/etc/machine-id
+        ssh-keygen -q -N '' -t ed25519 -f /root/.ssh/id_ed25519; cp /root/.ssh/id_ed25519.pub /root/.ssh/authorized_keys
+        echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts""")
+    image.write("etc/resolv.conf", f"nameserver {DESK}\n")
 
 
 def layer(lower: str | Path, own: Path, place: Path) -> None:
@@ -153,12 +158,13 @@ class Machine(Host):
 
 
 class Pager(BaseHTTPRequestHandler):
+    #: Those of pages, and those of all other messages.
     titles: ClassVar[list[str]] = []
+    notes: ClassVar[list[str]] = []
 
     def do_POST(self) -> None:
         message = json.loads(self.rfile.read(int(self.headers["content-length"])))
-        if message["severity"] == "page":
-            self.titles.append(message["title"])
+        (self.titles if message["severity"] == "page" else self.notes).append(message["title"])
         self.send_response(204)
         self.end_headers()
 
@@ -181,17 +187,20 @@ class Company:
         self.hosts = {address: Machine(work / name, lower, address) for address in [*EAST, *WEST, *WITNESS, DESK]}
         self.desk, self.east, self.west = self.hosts[DESK], self.hosts[EAST[0]], self.hosts[WEST[0]]
 
-    def open(self, is_rpm: bool) -> None:
-        """The desk is the name server too."""
+    def power_on(self, names: list[str]) -> None:
+        """The desk is the name server too. These names lead to the active region."""
         for host in self.hosts.values():
             host.power_on()
         with ThreadPoolExecutor(len(self.hosts)) as pool:
             list(pool.map(Machine.plug_in, self.hosts.values()))
-        self.desk.write("var/lib/bind/example.com", ZONE)
+        self.desk.write("var/lib/bind/example.com", ZONE + "".join(f"{name} IN A {EAST[0]}\n" for name in names))
         self.desk.write("etc/bind/named.conf", """include "/etc/bind/holdfast.key";
             options { directory "/var/cache/bind"; recursion no; dnssec-validation no; };
             zone "example.com" { type primary; file "/var/lib/bind/example.com"; allow-update { key holdfast; }; };""")
         self.desk.run("sh", "-ec", "tsig-keygen holdfast | tee /etc/bind/holdfast.key >/root/dns.key; systemctl start named")
+
+    def open(self, is_rpm: bool) -> None:
+        self.power_on(["shop"])
         if is_rpm:
             for host in self.east, self.west:
                 host.run("sh", "-ec", AS_RPM)
