@@ -8,6 +8,8 @@ package struct HookOrigin: Hashable, Sendable {
     package var epoch: Epoch
     /// Whether it concerns one region only, and moves nothing to another.
     package var isInPlace: Bool
+    /// Whether an operator has given up the active region, and has an old primary take writes again.
+    package var isRollback: Bool
 
     /// `nil` where a person runs it by hand.
     package init?(_ environment: [String: String]) {
@@ -17,6 +19,7 @@ package struct HookOrigin: Hashable, Sendable {
         self.execution = ExecutionID(execution)
         self.application = ApplicationID(application)
         self.epoch = Epoch(epoch)
+        isRollback = environment["HOLDFAST_ROLLBACK"] == "true"
         isInPlace =
             environment["HOLDFAST_SOURCE"] != nil && environment["HOLDFAST_SOURCE"] == environment["HOLDFAST_TARGET"]
     }

@@ -16,6 +16,9 @@ package enum ReplicationState: Hashable, Sendable {
         package var standbys: Int
         /// How many transactions have ever written to it.
         package var transactions: Double?
+        /// Whether commits wait for standbys, by `synchronous_standby_names`.
+        package var isSynchronous: Bool
+        package var archive: ArchiveSettings
         package var slots: [Slot]
     }
 
@@ -58,6 +61,7 @@ package enum ReplicationState: Hashable, Sendable {
         package var isHeldUp: Bool
         /// Whether the role that asks may promote it.
         package var mayBePromoted: Bool
+        package var archive: ArchiveSettings
         package var slots: [Slot]
     }
 
@@ -154,6 +158,8 @@ package enum ReplicationState: Hashable, Sendable {
                 fork: fork,
                 standbys: standbys,
                 transactions: row.number("transactions"),
+                isSynchronous: row.flag("synchronous"),
+                archive: ArchiveSettings(row),
                 slots: slots
             )
         )
@@ -168,6 +174,7 @@ package enum ReplicationState: Hashable, Sendable {
             (SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming') AS standbys,
             CASE WHEN NOT pg_is_in_recovery() THEN txid_snapshot_xmax(txid_current_snapshot()) END AS transactions,
             greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) AS received,
+            current_setting('synchronous_standby_names') <> '' AS synchronous, \(ArchiveSettings.question),
             pg_last_wal_receive_lsn() IS NOT NULL AS asked,
             pg_last_wal_replay_lsn() AS replayed, \(SystemSettings.question),
             CASE WHEN pg_is_in_recovery() THEN pg_is_wal_replay_paused() END AS paused,
@@ -199,6 +206,7 @@ extension ReplicationState.Standby {
         isPaused = row.flag("paused")
         isHeldUp = row.flag("held_up")
         mayBePromoted = row.flag("promotes")
+        archive = ArchiveSettings(row)
         received = row.position("received")
         hasAsked = row.flag("asked")
         replayed = row.position("replayed")

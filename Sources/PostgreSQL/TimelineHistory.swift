@@ -17,6 +17,22 @@ package struct TimelineHistory: Hashable, Sendable {
     /// Where the last of them was left; `nil` if there is none.
     package var last: LogPosition? { ends.max { $0.key < $1.key }?.value }
 
+    /// Where a server with this history left the WAL of another server; `nil` unless that one has all WAL up to there, and this one
+    /// was promoted just once since.
+    ///
+    /// - Parameters:
+    ///   - other: the other server's history.
+    ///   - timeline: its present timeline.
+    ///   - end: the end of its WAL.
+    /// - Returns: the position.
+    package func fork(from other: TimelineHistory, on timeline: Int, endingAt end: LogPosition) -> LogPosition? {
+        guard let (parent, fork) = ends.max(by: { $0.key < $1.key }),
+            ends.allSatisfy({ $0.key == parent || other.ends[$0.key] == $0.value }),
+            let reached = parent == timeline ? end : other.ends[parent], reached >= fork
+        else { return nil }
+        return fork
+    }
+
     /// Whether it includes the whole other history.
     package func begins(as other: TimelineHistory) -> Bool { other.ends.allSatisfy { ends[$0.key] == $0.value } }
 

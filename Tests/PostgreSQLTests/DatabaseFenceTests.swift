@@ -146,11 +146,10 @@ import Testing
         try await expectReadOnly(server)
     }
 
-    /// As on a full disk.
+    /// As on a disk that has become read-only.
     @Test func serverThatCannotBeMarkedIsLeftStopped() async throws {
         let server = try primary()
-        let obstacle = "\(server.directory)/postgresql.auto.conf.new"
-        try Program(ServerHost.asPostgres + ["mkdir", obstacle]).expectSuccess()
+        try Program("chmod", "a-w", server.directory, "\(server.directory)/postgresql.auto.conf").expectSuccess()
         let refusal = await #expect(throws: PortError.self) { try await fence(server).run() }
         #expect(refusal?.message.contains("would take writes again after a start") == true)
         #expect(ServerProcesses(data: server.directory).isEmpty)

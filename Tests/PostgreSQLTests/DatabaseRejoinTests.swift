@@ -176,9 +176,11 @@ import Testing
         try Program("rm", "-r", source.directory).expectSuccess()
         try Program("mv", snapshot, source.directory).expectSuccess()
         try host.control(source, "start").expectSuccess()
-        let refusal = await #expect(throws: PortError.self) { try await rejoin(server, to: source).run() }
-        #expect(refusal?.message.contains("the source lacks writes") == true, "\(refusal?.message ?? "")")
+        let refusal = try await rejoin(server, to: source).run()
+        #expect(refusal?.reason.contains("the source lacks writes") == true, "\(refusal?.reason ?? "")")
         #expect(try server.execute("SELECT count(*) FROM orders WHERE number = 5000") == "1")
+        try await rejoin(server, to: source, keeping: "unknown").mustRun()
+        try await host.requireEqual(server, source)
     }
 
     /// Both were promoted in the same server's place, apart from each other, and have the same timeline.
@@ -283,12 +285,12 @@ import Testing
         try await expectRefusal("epoch 3 has begun", of: old, try rejoin(old, to: new, by: "app-7"))
     }
 
-    @Test func theNewerServerIsNotReplacedByTheOlder() async throws {
+    @Test func theNewerServerIsNotReplacedByTheOlderUnasked() async throws {
         let (old, new) = try await host.diverged()
         // Until then its files tell the timeline before.
         try new.execute("CHECKPOINT")
-        let refusal = await #expect(throws: PortError.self) { try await rejoin(new, to: old).run() }
-        #expect(refusal?.message.contains("on timeline 2, and the source on 1") == true, "\(printed.text)")
+        let refusal = try await rejoin(new, to: old, keeping: nil).run()
+        #expect(refusal?.reason.contains("this server was promoted") == true, "\(printed.text)")
         #expect(try new.execute("SELECT count(*) FROM orders") == "110")
     }
 

@@ -77,6 +77,27 @@ struct ServerHost {
         )
     }
 
+    /// The promotion of a server by a step of a runbook, with further variables of the hook.
+    func promotion(
+        of server: PostgresServer,
+        beside other: PostgresServer? = nil,
+        with variables: [String: String] = [:]
+    ) throws -> DatabasePromotion {
+        var environment = variables.merging([
+            "DSN": server.place(), "HOLDFAST_EXECUTION": "app-2", "HOLDFAST_APPLICATION": "app", "HOLDFAST_EPOCH": "3",
+        ]) { $1 }
+        environment["SOURCE"] = other?.place(user: "rejoin")
+        return try DatabasePromotion(
+            of: DatabaseDefinition(dsnVariable: "DSN", server: try order(on: server, source: other).definition),
+            named: "main",
+            after: nil,
+            for: HookOrigin(environment),
+            noting: directories,
+            environment: environment,
+            print: printed.add
+        )
+    }
+
     /// The agent of this host holds the write lease.
     func holdLease() throws {
         let lease = InheritedLease(

@@ -44,7 +44,7 @@ def a_region_dies_with_orders_of_its_own(night: Night) -> None:
     night.lose(night.company.east)
     night.expect_page(CANNOT, "failover held", "nothing is lost", "transactions", "--accept-loss")
     night.expect_status(CANNOT, "held", "transactions", command="holdfast failover shop --accept-loss")
-    counted = int(re.findall(r"about (\d+) transactions", night.status)[0])
+    counted = int(re.findall(r"(\d+) or more transactions", night.status)[0])
     lone = sum(one.outcome == "taken" and one.asked > cut for one in orders(night.home))
     hold(5, lone / 2 < counted < lone * 2, f"{lone} orders are only in the lost region, and status says {counted}")
     night.read.append(f"{lone} orders are only in the lost region")

@@ -31,11 +31,22 @@ extension LocalCheckRunner {
         } judge: { state, took in
             switch state {
             case .primary(let primary):
-                primary.observation(took, testWrites: self.databases.testWrites(of: check.database))
-            case .standby(let standby): self.judge(standby, by: check, took)
-            case .fenced(let fenced): fenced.observation(took)
+                let observation = primary.observation(took, testWrites: self.databases.testWrites(of: check.database))
+                return self.adding(primary.archive, to: observation, of: check)
+            case .standby(let standby):
+                return self.adding(standby.archive, to: self.judge(standby, by: check, took), of: check)
+            case .fenced(let fenced): return fenced.observation(took)
             }
         }
+    }
+
+    /// RDS archives by itself.
+    private func adding(_ archive: ArchiveSettings, to seen: Observation, of check: AssignedCheck) -> Observation {
+        guard databases.instance(check) == nil else { return seen }
+        var observation = seen
+        let state = databases.archiving(by: archive, of: check.database)
+        observation.figures[ReplicationFigure.archiving.rawValue] = Double(state.rawValue)
+        return observation
     }
 
     private func look<State: Sendable>(
@@ -258,6 +269,7 @@ extension ReplicationState.Primary {
         figures[ReplicationFigure.fork.rawValue] = fork.map { Double($0.bytes) }
         figures[ReplicationFigure.transactions.rawValue] = transactions
         figures[ReplicationFigure.testWrites.rawValue] = Double(testWrites)
+        figures[ReplicationFigure.synchronous.rawValue] = isSynchronous ? 1 : 0
         return figures
     }
 }
@@ -265,8 +277,8 @@ extension ReplicationState.Primary {
 extension ReplicationState.Fenced {
     /// Whether another server takes writes, or is to take them, only the controllers know.
     fileprivate static let remedy = """
-        rejoin it to the server that takes writes; if there is none, finish the move that holdfast status names, or unfence it \
-        where no move is open
+        rejoin it to the server that takes writes; if there is none, finish or roll back the move as holdfast status says, or \
+        unfence it where no move is open
         """
 
     /// Like a primary, it follows no other server. This must be visible before a promotion.

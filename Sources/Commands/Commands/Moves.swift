@@ -39,6 +39,9 @@ struct FailoverCommand: MoveCommand {
             two regions never write at once. Customers can write again when the runbook has opened the new region. \
             Data that the new region does not have yet is lost.
 
+            If the target of a move is lost before the old primary has rejoined, --override old-primary rolls the \
+            move back: the old primary takes writes again. holdfast status shows the whole command, and its risk.
+
             Run it with --dry-run first: it shows the steps, the possible loss, and the gates that deny the move. To \
             undo: holdfast failback, when the old region is healthy.
             """
@@ -94,7 +97,7 @@ struct MoveOptions: ParsableArguments {
 
     @Argument(help: .hidden) var others: [String] = []
 
-    @Option(help: "The target region; by default the plan decides.")
+    @Option(help: "The target region; by default that of the most advanced standby, or the first in the plan.")
     var to: RegionID?
 
     @OptionGroup var reason: ReasonOptions

@@ -56,7 +56,7 @@ package struct RDSPromotion {
     /// - Throws: ``PortError/Code/rejected``, with the reason why the instance does not take writes.
     package func run() async throws(PortError) {
         let present = try await look()
-        guard present.source != nil || order.wasGiven || order.isByHand else {
+        guard present.source != nil || order.acceptsPrimary else {
             let cause = "\(name) is not a replica. If this move has promoted it, by another agent, skip the step"
             throw PortError(
                 .rejected,
@@ -74,7 +74,7 @@ package struct RDSPromotion {
     package func isDone() async -> Bool? {
         do throws(AWSFailure) {
             let state = try await client.state()
-            let isPromoted = state.source == nil && state.isAvailable && (order.wasGiven || order.isByHand)
+            let isPromoted = state.source == nil && state.isAvailable && order.acceptsPrimary
             if isPromoted { tell(state) } else { print("not done: \(state.summary)") }
             return isPromoted
         } catch {

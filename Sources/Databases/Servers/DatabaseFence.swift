@@ -92,19 +92,28 @@ package struct DatabaseFence {
     private func fence() async throws(PortError) {
         let (reason, wasStandby) = (order.reason, (try? files.isUnchangedStandby) ?? false)
         repeat {
-            do throws(PortError) { try await files.fence(because: reason) } catch {
-                // A server that cannot be made read-only must not be started again.
-                try await processes.end()
-                try await files.leaveStopped()
-                let message = "\(error.message): the server is stopped, but would take writes again after a start"
-                throw PortError(.rejected, message)
-            }
+            if (try? await files.fence(because: reason)) == nil { try await fenceOnceStopped(because: reason) }
             try await processes.end()
             // A server that was about to take writes may have removed the mark before it stopped.
         } while try !files.isFenced
         // It may have taken writes until it stopped.
         if wasStandby, let control = try? await files.control(), (try? files.hasEndedAsStandby(control)) == true {
             try? await files.noteStandby()
+        }
+    }
+
+    /// On a full disk the server's own files may have to make room first.
+    private func fenceOnceStopped(because reason: String) async throws(PortError) {
+        try await processes.end()
+        try? await files.removeTransientFiles()
+        do throws(PortError) { try await files.fence(because: reason) } catch {
+            // A server that cannot be made read-only must not be started again.
+            try await files.leaveStopped()
+            let message = """
+                \(error.message): the server is stopped, but would take writes again after a start; make its disk writable, and \
+                fence it again
+                """
+            throw PortError(.rejected, message)
         }
     }
 

@@ -1,5 +1,6 @@
 import AgentFile
 import Domain
+import Glibc
 import Host
 import Ports
 import PostgreSQL
@@ -87,6 +88,24 @@ package final class DatabaseLooks: Sendable {
         guard isLeftAlone, ServerProcesses(data: files.data).isEmpty else { return nil }
         return server.start.words.map(ShellText.word).joined(separator: " ")
     }
+
+    /// Whether the server archives its WAL. A standby does not run its command, so the agent on its host looks for the program.
+    package func archiving(by settings: ArchiveSettings, of name: DatabaseName) -> WALArchiving {
+        guard settings.state == .on, let program = settings.program, let server = definitions[name]?.server else {
+            return settings.state
+        }
+        let directories =
+            ["\(server.programs)"] + Self.usualPath + (environment["PATH"] ?? "").split(separator: ":").map(String.init)
+        let paths = program.hasPrefix("/") ? [program] : directories.map { "\($0)/\(program)" }
+        func isMissing(below root: String) -> Bool {
+            paths.allSatisfy { access(root + $0, F_OK) != 0 && errno == ENOENT }
+        }
+        // The server may run in a container.
+        guard isMissing(below: ""), let process = ServerProcesses(data: server.data.path).first else { return .on }
+        return isMissing(below: "/proc/\(process)/root") ? .missingProgram : .on
+    }
+
+    private static let usualPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
 
     /// Whether its connection string leads to this host; `nil` where it has none.
     private func isLocal(_ name: DatabaseName) -> Bool? {

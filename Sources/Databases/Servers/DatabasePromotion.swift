@@ -1,6 +1,7 @@
 import AgentFile
 import AgentMemory
 import Domain
+import Glibc
 import Host
 import Ports
 import PostgreSQL
@@ -10,6 +11,8 @@ package struct DatabasePromotion {
     private let promotion: Promotion
     /// `nil` where agent.yaml does not say how to restart the server.
     private let preparation: StandbyPreparation?
+    /// For a rollback, where agent.yaml says how to restart the server.
+    private let oldPrimary: ServerOrder?
     private let order: PromotionOrder
     private let place: String
     private let address: String?
@@ -41,13 +44,29 @@ package struct DatabasePromotion {
         // is under the same lease.
         let isPlanned = end != nil || origin?.isInPlace == true
         let source = isPlanned ? try? database.server?.source?.connectionString(of: name, in: environment) : nil
+        let files = database.server.map { ServerFiles($0, tell: print) }
         let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
             if let source { try Self.requireFenced(source, of: place) }
-            do throws(PortError) { try order.note() } catch { throw PostgresFailure(.unfit, error.message) }
+            do throws(PortError) {
+                try files?.requireRoomForTimeline()
+                try order.note()
+            } catch { throw PostgresFailure(.unfit, error.message) }
+            // After the note, so that a retry accepts a promotion by hand.
+            if let source, end == nil { try Self.requireMostAdvanced(among: source, at: place, named: name) }
         }
         let preparation = database.server.map { StandbyPreparation($0, at: place, tell: print) }
         promotion = Promotion(at: place, after: end, note: note, help: preparation?.help, tell: print)
         self.preparation = preparation
+        oldPrimary =
+            order.isRollback && database.server != nil
+            ? try ServerOrder(
+                on: database,
+                named: name,
+                for: origin,
+                knowing: directories,
+                environment: environment,
+                print: print
+            ) : nil
         self.order = order
         self.place = place
         address = database.address
@@ -58,8 +77,9 @@ package struct DatabasePromotion {
 
     /// - Throws: ``PortError/Code/rejected``, with the reason why the server does not take writes, and will not.
     package func run() async throws(PortError) {
+        if let oldPrimary { try await DatabaseUnfence(oldPrimary, isAlone: true).restoreOldPrimary() }
         do throws(PostgresFailure) {
-            let wasOrdered = order.wasGiven ? true : await waitForCharge()
+            let wasOrdered = order.wasGiven || order.isRollback ? true : await waitForCharge()
             tell(try await promotion.run(wasOrdered: wasOrdered))
         } catch {
             throw PortError(.rejected, error.message)
@@ -71,7 +91,8 @@ package struct DatabasePromotion {
     /// asks by hand.
     package func isDone() -> Bool? {
         do throws(PostgresFailure) {
-            guard order.wasGiven || order.isByHand || isInCharge == true, let outcome = try promotion.outcome() else {
+            let isFenced = (try? oldPrimary?.files().fence) != nil
+            guard order.acceptsPrimary || isInCharge == true, !isFenced, let outcome = try promotion.outcome() else {
                 let role = try? ReplicationState(of: place, within: Self.shortPatience).role
                 print("not done: \(role ?? "the server does not answer")")
                 return false
@@ -130,6 +151,26 @@ package struct DatabasePromotion {
         }
     }
 
+    /// Without `at_least` a spare is promoted with what it has. Another standby may have confirmed writes that it lacks.
+    private static func requireMostAdvanced(
+        among others: String,
+        at place: String,
+        named name: DatabaseName
+    ) throws(PostgresFailure) {
+        for other in try ConnectionString(others).servers {
+            guard case .standby(let ahead)? = try? ReplicationState(of: other.text, within: shortPatience),
+                case .standby(let own)? = try? ReplicationState(of: place, within: shortPatience),
+                own.system == ahead.system, let end = ahead.received, let received = own.received, end > received
+            else { continue }
+            let message = """
+                the standby is not promoted: another standby has \(received.gap(to: end)) bytes of WAL that it lacks; abort, and \
+                fail over to that one, or give those writes up: holdfast-agent database promote \(name), then retry
+                """
+            // One that is connected may still catch up.
+            throw PostgresFailure(own.isReceiving ? .late : .unfit, message)
+        }
+    }
+
     /// A source that was stopped may not even refuse the connection.
     private static let shortPatience = Duration.seconds(3)
 
@@ -146,16 +187,22 @@ package struct DatabasePromotion {
 /// On whose behalf a database was last ordered to be promoted, as stored on the agent's disk.
 struct PromotionOrder: Sendable {
     private let path: String
+    /// Where it goes when that disk is full: a failover must not depend on room there.
+    private let fallback: String
     private let origin: HookOrigin?
     private let directories: AgentDirectories
 
     init(_ database: DatabaseName, for origin: HookOrigin?, in directories: AgentDirectories) {
         path = "\(directories.state)/promoted-\(database)"
+        fallback = "\(directories.runtime)/promoted-\(database)"
         self.origin = origin
         self.directories = directories
     }
 
-    var isByHand: Bool { origin == nil }
+    var isRollback: Bool { origin?.isRollback == true }
+
+    /// Whether a server that takes writes already counts as promoted.
+    var acceptsPrimary: Bool { origin == nil || isRollback || wasGiven }
 
     var wasGiven: Bool { origin != nil && last.first == origin?.execution.rawValue }
 
@@ -163,14 +210,22 @@ struct PromotionOrder: Sendable {
     var wasGivenInEpoch: Bool { origin != nil && last.dropFirst().first == origin?.epoch.description }
 
     /// The execution, and its epoch.
-    private var last: [String] { TextFile.read(path)?.split(whereSeparator: \.isWhitespace).map(String.init) ?? [] }
+    private var last: [String] {
+        (TextFile.read(fallback) ?? TextFile.read(path))?.split(whereSeparator: \.isWhitespace).map(String.init) ?? []
+    }
 
     /// An order that waited for long may be out of date: nothing is done under an epoch that has ended (rule S3).
     func note() throws(PortError) {
         guard let origin else { return }
         do throws(PortError) {
             try origin.requireCurrentEpoch(in: directories)
-            try DurableFile.replace(path, with: Array("\(origin.execution) \(origin.epoch)\n".utf8))
+            let bytes = Array("\(origin.execution) \(origin.epoch)\n".utf8)
+            do throws(PortError) {
+                try DurableFile.replace(path, with: bytes)
+                unlink(fallback)
+            } catch {
+                try DurableFile.replace(fallback, with: bytes)
+            }
         } catch {
             throw PortError(.rejected, "the standby is not promoted: \(error.message)")
         }

@@ -182,8 +182,10 @@ package struct DatabaseRejoin {
             try await files.stop()
             return try await copy(leader)
         case .whole(let control):
-            guard try files.hasPast(of: leader, on: control.timeline, control) else {
-                order.print("\(Self.otherPast): copying everything instead")
+            // pg_rewind takes equal timeline numbers for equal histories.
+            let isRewindable = try files.hasPast(of: leader, on: control.timeline, control)
+            guard isRewindable, control.timeline < leader.timeline || lone == .none else {
+                order.print("this server's history is not the source's: copying everything instead")
                 try await files.saveOwnFiles()
                 return try await copy(leader, replacing: lone)
             }
@@ -246,8 +248,35 @@ package struct DatabaseRejoin {
     private func loneWrites(beside leader: ReplicationSource) async throws(PortError) -> LoneWrites {
         guard case .whole(let control) = try await files.condition else { return .none }
         try require(control, toFollow: leader)
-        guard try files.hasPast(of: leader, on: control.timeline, control) else { return .unknown(Self.otherPast) }
-        return control.timeline < leader.timeline ? try await loneWrites(of: control, beside: leader) : .none
+        let hasPast = try files.hasPast(of: leader, on: control.timeline, control)
+        if hasPast, control.timeline < leader.timeline { return try await loneWrites(of: control, beside: leader) }
+        let isSameHistory = hasPast && control.timeline == leader.timeline
+        switch (try files.isStandby(control), isSameHistory) {
+        case (false, false): return try await writesSincePromotion(control, beside: leader)
+        case (false, true):
+            try await requireOtherServer(than: leader)
+            return .unknown("both take writes on timeline \(leader.timeline); \(LoneWrites.caution)")
+        case (true, false): return .unknown(Self.otherPast)
+        case (true, true):
+            // A source sends only what is on its disk. If it has less, it was restored since.
+            guard let end = await files.logEnd(control), end > leader.end,
+                let source = try? ReplicationSource(at: leader.place, within: ServerOrder.patience), end > source.end
+            else { return .none }
+            return .unknown("the source lacks writes that this server has")
+        }
+    }
+
+    /// What was committed here since a promotion by hand, or by a move that was rolled back.
+    private func writesSincePromotion(
+        _ control: ControlData,
+        beside leader: ReplicationSource
+    ) async throws(PortError) -> LoneWrites {
+        guard let theirs = try? leader.history(within: ServerOrder.patience),
+            let fork = files.history(of: control.timeline)?
+                .fork(from: theirs, on: leader.timeline, endingAt: leader.end),
+            let commits = try await files.loneCommits(after: fork, control)
+        else { return .unknown("\(Self.otherPast); \(LoneWrites.caution)") }
+        return .promoted(commits, after: fork)
     }
 
     /// What was committed here since the other server left this one's timeline.
@@ -263,7 +292,7 @@ package struct DatabaseRejoin {
     }
 
     private func tell(_ lone: LoneWrites) {
-        guard case .known(let commits, let fork) = lone else { return }
+        guard let (commits, fork) = lone.counted else { return }
         order.print("::output fork=\(fork)")
         order.print("::output lone_commits=\(commits.count)")
         if let end = commits.position { order.print("::output lone_bytes=\(fork.gap(to: end))") }
@@ -311,23 +340,27 @@ package struct DatabaseRejoin {
         try order.requireCurrentEpoch()
     }
 
-    /// The server that was promoted last is on the latest timeline.
     private func require(_ control: ControlData, toFollow leader: ReplicationSource) throws(PortError) {
-        let (own, other) = (control.timeline, leader.timeline)
-        let isStandby = try files.isStandby(control)
-        let reason: String? =
-            if control.system != leader.system {
+        guard control.system == leader.system else {
+            throw PortError(
+                .rejected,
                 "the source belongs to another cluster (\(leader.system), this server to \(control.system))"
-            } else if own > other {
-                "this server is on timeline \(own), and the source on \(other): this server is the newer one"
-                    + ServerOrder.givingUp
-            } else if own == other, !isStandby {
-                "both take writes on timeline \(own): the source was not promoted in this server's place"
-                    + ServerOrder.givingUp
-            } else {
-                nil
-            }
-        if let reason { throw PortError(.rejected, reason) }
+            )
+        }
+    }
+
+    /// A primary that does not answer may be the source under another name, unless it does not run.
+    private func requireOtherServer(than leader: ReplicationSource) async throws(PortError) {
+        guard try await files.isRunning() else { return }
+        let starts = [order.place, leader.place.text].compactMap {
+            try? ServerState.start(of: $0, within: ServerOrder.patience)
+        }
+        guard Set(starts).count < 2 else { return }
+        let key = "databases.\(order.name).server.\(order.definition.sourceKey)"
+        throw PortError(
+            .rejected,
+            "both take writes on timeline \(leader.timeline), and the source seems to be this very server: correct \(key)"
+        )
     }
 
     /// The connection string may lead to another server than before. One that does not answer now is waited for later.

@@ -23,6 +23,7 @@ package struct DatabaseUnfence: Sendable {
 
     /// - Throws: why it takes no writes, and will not.
     package func run() async throws(PortError) {
+        if try files.fence != nil { try files.requireRoomForTimeline() }
         let lock = try await files.lock()
         defer { lock.release() }
         guard let reason = try files.fence else {
@@ -40,6 +41,21 @@ package struct DatabaseUnfence: Sendable {
         try requireFence(reason)
         try await files.unfence()
         tell(outcome.position, outcome.timeline)
+    }
+
+    /// Undoes what a move has done to its source: starts the server, and unfences it if it is fenced. One that has become a standby
+    /// stays one.
+    ///
+    /// - Throws: why it cannot take writes again.
+    func restoreOldPrimary() async throws(PortError) {
+        try order.requireCurrentEpoch()
+        guard case .whole = try await files.condition else {
+            throw PortError(
+                .rejected,
+                "an interrupted rejoin has replaced a part of the data in \(files.data): bring back its source, or restore a backup"
+            )
+        }
+        if try files.fence == nil { try await files.start() } else { try await run() }
     }
 
     /// Whether it is done; `nil` where that is unknown.
@@ -140,7 +156,8 @@ package struct DatabaseUnfence: Sendable {
         do throws(PortError) {
             for server in try order.others().servers {
                 do throws(PostgresFailure) {
-                    seen.append(try ReplicationState(of: server.text, within: ServerOrder.patience))
+                    let patience = isAlone ? Self.shortPatience : ServerOrder.patience
+                    seen.append(try ReplicationState(of: server.text, within: patience))
                 } catch {
                     guard isAlone else { throw PortError(.rejected, error.message) }
                 }
@@ -157,7 +174,10 @@ package struct DatabaseUnfence: Sendable {
         let reached: Int?
         switch other {
         case .primary:
-            throw PortError(.rejected, "the other server takes writes: rejoin this one to it")
+            throw PortError(
+                .rejected,
+                "the other server takes writes: rejoin this one to it, or stop it to give up its writes"
+            )
         case .standby(let standby): reached = standby.timeline
         case .fenced(let fenced): reached = fenced.timeline
         }
@@ -168,6 +188,8 @@ package struct DatabaseUnfence: Sendable {
     }
 
     private static let remedy = "; if you know that no other server takes writes, run this by hand with --alone"
+    /// For servers that are said to be lost: customers wait meanwhile.
+    private static let shortPatience = Duration.seconds(2)
     /// A standby tries to reach its source every 5 s (`wal_retrieve_retry_interval`).
     private static let longestReturn = Duration.seconds(8)
 }

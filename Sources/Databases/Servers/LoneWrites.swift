@@ -5,6 +5,8 @@ enum LoneWrites: Hashable {
     case none
     /// The transactions that were committed here after the fork.
     case known(LoneCommits, after: LogPosition)
+    /// The same on a server that was promoted beside the source. It may be the one in charge, so it is never replaced unasked.
+    case promoted(LoneCommits, after: LogPosition)
     /// It cannot be told, for this reason.
     case unknown(String)
 
@@ -14,7 +16,16 @@ enum LoneWrites: Hashable {
         switch self {
         case .none: nil
         case .known(let commits, _): commits.count == 0 ? nil : "\(commits.count)"
+        case .promoted(let commits, _): "\(commits.count)"
         case .unknown: "unknown"
+        }
+    }
+
+    /// `nil` where there are none, or they cannot be counted.
+    var counted: (commits: LoneCommits, fork: LogPosition)? {
+        switch self {
+        case .known(let commits, let fork), .promoted(let commits, let fork): (commits, fork)
+        case .none, .unknown: nil
         }
     }
 
@@ -26,12 +37,17 @@ enum LoneWrites: Hashable {
             guard commits.count > 0 else { return "nothing was committed here after the source left at \(fork)" }
             let bytes = commits.position.map { ", in \(fork.gap(to: $0)) bytes of log after \(fork)" } ?? ""
             return Self.summary(of: commits) + bytes
+        case .promoted(let commits, let fork):
+            let own = commits.count > 0 ? Self.summary(of: commits) : "nothing was committed here since"
+            return "this server was promoted at \(fork), and the source did not follow it: \(own); \(Self.caution)"
         case .unknown(let reason): return "it is not known what exists only here: \(reason)"
         }
     }
 }
 
 extension LoneWrites {
+    static let caution = "go on only if holdfast status says that the source's region is active"
+
     /// How many they are, and from when.
     static func summary(of commits: LoneCommits) -> String {
         let (first, last) = (commits.first ?? "?", commits.last ?? "?")

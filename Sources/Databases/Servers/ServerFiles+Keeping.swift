@@ -129,7 +129,7 @@ extension LoneWrites {
     /// What has to be known to find their rows later; `nil` where there are none.
     fileprivate var note: String? {
         guard answer != nil else { return nil }
-        guard case .known(let commits, let fork) = self, let end = commits.position else { return "unknown" }
-        return "\(fork) \(end)"
+        guard let (commits, fork) = counted else { return "unknown" }
+        return commits.position.map { "\(fork) \($0)" }
     }
 }

@@ -32,7 +32,7 @@ extension ServerFiles {
         }
     }
 
-    private func history(of timeline: Int) -> TimelineHistory? {
+    func history(of timeline: Int) -> TimelineHistory? {
         TextFile.read("\(data)/pg_wal/\(LogArchive.history(of: timeline))").map { TimelineHistory($0) }
     }
 

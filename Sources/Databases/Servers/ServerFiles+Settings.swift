@@ -60,7 +60,31 @@ extension ServerFiles {
     func fence(because reason: String) async throws(PortError) {
         // The settings come first: when it starts as a standby, it must follow no server.
         try await change { $0.fence(because: reason) }
-        try await replace(signal, with: "")
+        // Only its name counts, so it needs no room.
+        try await programs.run(["sh", "-c", #"umask 077 && : >>"$1" && sync "$1" "${1%/*}""#, "sh", signal])
+    }
+
+    /// Frees room on the disk of a stopped server: removes the files that it would remove at its next start (PostgreSQL 15,
+    /// `RelationCacheInitFileRemove`, `RemovePgTempFiles`).
+    func removeTransientFiles() async throws(PortError) {
+        let script = #"cd "$1" && rm -rf global/pg_internal.init base/*/pg_internal.init base/pgsql_tmp/*"#
+        try await programs.run(["sh", "-c", script, "sh", data])
+    }
+
+    /// A promotion copies a segment of WAL to the new timeline. Without room for that the server crashes, and does not start again.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` where its disk has less.
+    func requireRoomForTimeline() throws(PortError) {
+        let wal = "\(data)/pg_wal"
+        var segment = stat()
+        guard let free = DiskSpace(at: wal)?.free, let name = try? logNames().first(where: LogArchive.isSegment),
+            stat("\(wal)/\(name)", &segment) == 0, free < segment.st_size
+        else { return }
+        let needed = Int64(segment.st_size).asSize
+        throw PortError(
+            .rejected,
+            "the disk of \(wal) is full, and a new timeline needs \(needed): free that, and try again"
+        )
     }
 
     /// Stores that a fenced server was a standby before.
@@ -154,8 +178,25 @@ extension ServerFiles {
         var changed = try settings
         work(&changed)
         guard try changed != settings else { return }
-        try await replace(settingsFile, with: changed.text)
+        do throws(PortError) { try await replace(settingsFile, with: changed.text) } catch {
+            guard (try? await overwrite(settingsFile, with: changed.text)) != nil else { throw error }
+        }
     }
+
+    /// For a full disk, where no second file fits: the last block of a small file usually has room. Nothing is written unless all
+    /// fits, and empty lines cover the rest of a longer text.
+    private func overwrite(_ path: String, with text: String) async throws(PortError) {
+        let padding = max(0, (TextFile.read(path)?.utf8.count ?? 0) - text.utf8.count)
+        let whole = text + String(repeating: "\n", count: padding)
+        try await programs.run(["sh", "-c", Self.overwriting, "sh", path, "\(whole.utf8.count)"], input: whole)
+    }
+
+    /// On a full disk `fallocate` may fail although the blocks are there, so it is asked only for new ones.
+    private static let overwriting = """
+        rm -f "$1.new"
+        [ "$2" -le $(($(stat -c '%b * %B' "$1"))) ] || fallocate --keep-size --length "$2" "$1" || exit
+        dd of="$1" bs="$2" iflag=fullblock conv=notrunc,fsync status=none
+        """
 
     private var settings: SystemSettings {
         get throws(PortError) {

@@ -249,7 +249,8 @@ package struct ServerOrder: Sendable {
             let source = try? ReplicationSource(at: leader.place, within: Self.patience),
             source.lacks(writesOf: standby)
         else { return }
-        throw PortError(.rejected, "the source lacks writes that this server has" + Self.givingUp)
+        let remedy = "to go on without them: holdfast-agent database rejoin \(name)"
+        throw PortError(.rejected, "the source lacks writes that this server has; \(remedy)")
     }
 
     private var progress: String {
@@ -268,9 +269,6 @@ package struct ServerOrder: Sendable {
         }
     }
 
-    /// What a person can do who knows better.
-    static let givingUp =
-        "; to go on without what only this server has, stop it, move its data to where you keep them, and rejoin it"
     /// How long one look may take.
     static let patience = Duration.seconds(10)
     /// A standby tries every 5 s (`wal_retrieve_retry_interval`), and may have an archive to get its log from.

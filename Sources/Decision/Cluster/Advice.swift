@@ -18,9 +18,13 @@ extension ApplicationState {
         "other regions have not seen it up since the plan was applied, so nothing moves by itself: if it stays down, run \(failoverByHand)"
     }
 
-    /// The command that runs the last move's runbook again.
+    /// Whether the verdict on the active region says that nothing can be done there.
+    var isActiveRegionJudgedLost: Bool { [.failed, .unreachable, .isolated].contains(verdicts[assignment.region]) }
+
+    /// The command that runs the last move's runbook again. Where its target is lost, the one that shows the way out.
     var finishingMove: String {
-        "holdfast failover \(plan.application) --to \(assignment.region) --reason …"
+        isActiveRegionJudgedLost
+            ? "holdfast status" : "holdfast failover \(plan.application) --to \(assignment.region) --reason …"
     }
 
     /// The command that ends the freeze that holds it: its own, or that of everything.

@@ -106,10 +106,14 @@ extension Recovery {
         let elsewhere = state.plan.targets(from: assignment.region).first {
             databasesWithoutSource(in: $0, state).isEmpty
         }
-        return [
-            "epoch \(assignment.epoch) in \(assignment.region) was never activated: /active answers 503, DNS is not changed",
-            "finish the move: \(state.finishingMove)",
-        ] + (elsewhere.map { ["or move it elsewhere: holdfast switchover \(application) --to \($0) --reason …"] } ?? [])
+        let fact =
+            "epoch \(assignment.epoch) in \(assignment.region) was never activated: /active answers 503, DNS is not changed"
+        guard !state.isActiveRegionJudgedLost else {
+            return [fact, "\(assignment.region) is lost: \(bestRollback(of: state)?.offer ?? "see holdfast status")"]
+        }
+        return [fact, "finish the move: \(state.finishingMove)"]
+            + (elsewhere.map { ["or move it elsewhere: holdfast switchover \(application) --to \($0) --reason …"] }
+                ?? [])
     }
 
     private mutating func noteDrift(

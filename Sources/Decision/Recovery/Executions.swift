@@ -128,10 +128,12 @@ extension Recovery {
                 settle(.execution(alike, header.application), "\(execution.id) has ended")
             }
             let (isWhole, summary) = (ending == .succeeded, promisePostMortem(after: header))
+            let lapses = header.isMove ? cluster.applications[header.application].map(watch.archivingLapses) : nil
             notifyAbout(
                 header,
                 "\(header.application) runs in \(header.target) (\(execution.id), \(isWhole ? "succeeded" : "but some steps failed"))",
-                details: (isWhole ? [] : [execution.state.endingReason]) + rest(ofDrillAfter: header) + summary
+                details: (isWhole ? [] : [execution.state.endingReason]) + (lapses ?? []) + rest(ofDrillAfter: header)
+                    + summary
             )
             settleDrill(endedBy: header)
         case .failed, .compensated, .aborted:

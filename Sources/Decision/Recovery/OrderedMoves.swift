@@ -67,7 +67,11 @@ extension Recovery {
     private func remark(onObstaclesTo cause: FailoverCause, _ state: ApplicationState, to target: RegionID) -> String {
         guard let scenario = state.plan.movingScenario(for: cause) else { return "" }
         let found = obstacles(inRunbookOf: scenario, state, to: target) + gapsInFences(state)
-        return found.map { "; \($0.view.summary)" }.joined()
+        let ahead = otherStandbys(than: target, for: cause, state).filter(\.isAhead).map { $0.summary(beside: target) }
+        let risk = cause.permitsRollback ? rollback(to: target, state).map { ["it is a rollback: \($0.risk)"] } : nil
+        let remarks =
+            (risk ?? []) + ahead + found.map(\.view.summary) + watch.archivingWarnings(of: state, movingTo: target)
+        return remarks.map { "; \($0)" }.joined()
     }
 
     /// Begins a move that nothing denies: with what can be prepared, or else with the proposal.
@@ -91,7 +95,12 @@ extension Recovery {
         if let freeze = cluster.freeze(of: application, at: now.wall) {
             return answer(request, .refused, "denied: frozen by \(freeze.by): \(freeze.reason)")
         }
-        guard let scenario = state.plan.scenario(move.scenario), scenario.movesRegion else {
+        if state.isActiveRegionJudgedLost, !order.overrides.contains(.targetHealth) {
+            let advice = bestRollback(of: state)?.offer ?? "see holdfast status"
+            let remedy = "to try it all the same, add --override \(GateOverride.targetHealth.rawValue)"
+            return answer(request, .refused, "denied: \(region) is lost (\(remedy)); \(advice)")
+        }
+        guard var scenario = state.plan.scenario(move.scenario), scenario.movesRegion else {
             return answer(
                 request,
                 .refused,
@@ -106,6 +115,9 @@ extension Recovery {
         (view.loss, view.waitsForLastWrite) = (nil, nil)
         let what = "\(scenario.id) again, to finish the move to \(region)"
         guard !order.dryRun else { return answer(request, .done, "would run \(what)", body: .move(view)) }
+        var passedOver: [PreparedStep] = []
+        if move.isRollback { (scenario, passedOver) = scenario.rollingBack(from: move.source, at: now.wall) }
+        let prepared = passedOver + (cluster.executions[move.id]?.state.promotions(in: scenario.runbook) ?? [])
         start(
             scenario,
             for: application,
@@ -114,7 +126,7 @@ extension Recovery {
             epoch: state.assignment.epoch,
             kind: .manual,
             order: OperatorOrder(by: name, reason: order.reason),
-            prepared: cluster.executions[move.id]?.state.promotions(in: scenario.runbook)
+            prepared: prepared.isEmpty ? nil : prepared
         )
         answer(request, .done, "running \(what)", body: .move(view))
     }

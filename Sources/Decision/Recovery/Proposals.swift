@@ -21,6 +21,7 @@ extension Recovery {
             preparation: intent.preparation
         )
         endDrill(of: intent.application, because: "\(intent.cause.summary) takes over")
+        votedAt[intent.application] = nil
         record(.failover(.proposalOpened(proposal)))
         return proposal.number
     }
@@ -32,14 +33,32 @@ extension Recovery {
         if now.wall >= proposal.deadline {
             return close(proposal, "it was not committed by \(proposal.deadline)")
         }
+        if redirect(proposal, state) { return }
         let denials = denials(of: proposal, state)
         if !denials.isEmpty {
             guard member.hasHeardEverybody(state.plan.detection) else { return }
             return close(proposal, denials.joined(separator: "; "))
         }
+        guard !stopMove(givingWayTo: proposal, state) else { return }
         let voters = board.voters(for: proposal)
-        guard board.controllerSet.isMajority(where: voters.contains) else { return }
+        let isVoted = board.controllerSet.isMajority(where: voters.contains)
+        votedAt[proposal.application] = isVoted ? votedAt[proposal.application] ?? now.instant : nil
+        guard isVoted else { return }
         commit(proposal, by: voters)
+    }
+
+    /// Replaces the proposal by one for a standby that is ahead of its target. It is the same attempt, so no one is paged (rule S5).
+    ///
+    /// - Returns: whether it was replaced.
+    private mutating func redirect(_ proposal: Proposal, _ state: ApplicationState) -> Bool {
+        guard let target = betterTarget(than: proposal, state) else { return false }
+        var better = proposal
+        better.target = target
+        guard denials(of: better, state).isEmpty else { return false }
+        let reason = "the standby in \(target) is ahead of the one in \(proposal.target)"
+        record(.failover(.proposalClosed(application: proposal.application, number: proposal.number, reason: reason)))
+        open(Intent(application: proposal.application, cause: proposal.cause), to: target)
+        return true
     }
 
     /// The gates are looked at again while a proposal is open, at the last just before the commit.
@@ -86,7 +105,12 @@ extension Recovery {
         guard let state = cluster.applications[proposal.application],
             var scenario = state.plan.movingScenario(for: proposal.cause)
         else { return close(proposal, "the plan has no runbook for it any more") }
+        guard !awaitsStandbySamples(for: proposal, state) else { return }
         let loss = loss(in: proposal.target, state)
+        var passedOver: [PreparedStep]?
+        if proposal.cause.permitsRollback, rollback(to: proposal.target, state) != nil {
+            (scenario, passedOver) = scenario.rollingBack(from: proposal.source, at: now.wall)
+        }
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
         if proposal.cause.order == nil, loss != nil || state.plan.mayLoseWrites { notifyOfLoss(loss, by: proposal) }
         tellOfEndedTrip(of: state, because: proposal.cause.summary)
@@ -101,7 +125,7 @@ extension Recovery {
             epoch: proposal.epoch.next,
             kind: proposal.cause.order == nil ? .automatic : .manual,
             drill: proposal.cause.drill,
-            prepared: preparation?.preparedSteps
+            prepared: preparation?.preparedSteps ?? passedOver
         )
     }
 

@@ -32,7 +32,8 @@ extension Recovery {
         }
         if case .abort = command, header.isMove, !state.assignment.isActivated {
             let finishing = "; customers are not served until the move is finished: \(state.finishingMove)"
-            // A database that the move has fenced can be promoted again only when it has followed another.
+            if let rollback = rollback(to: header.source, state) { return "\(finishing); or \(rollback.offer)" }
+            // An old primary has to rejoin the new one first.
             guard databasesWithoutSource(in: header.source, state).isEmpty else { return finishing }
             return
                 "\(finishing); or go back: holdfast switchover \(header.application) --to \(header.source) --reason …"

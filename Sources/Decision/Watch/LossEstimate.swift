@@ -21,13 +21,16 @@ extension LossEstimate {
         let sources = agents.filter { $0.region == source }.map(\.replication)
         // Reports of an agent that has been removed no longer count.
         let standbys = agents.filter { $0.region == target && $0.isExpected(at: now) }
+        // The worst of each database.
         var shortfalls: [Shortfall] = []
         let told = standbys.flatMap { $0.replication.gauges(of: application) }
-        for gauge in Set(gauges.map { ReplicationView.Gauge(application: application, check: $0) } + told) {
+        let all = Set(gauges.map { ReplicationView.Gauge(application: application, check: $0) } + told)
+        for gauge in all.sorted(by: { $0.check < $1.check }) {
             let standbys = standbys.filter { $0.replication.tells(of: gauge) }
             guard !standbys.isEmpty else { return nil }
             // The last report of a lost agent counts only if no other agent reports.
             let heard = standbys.filter { $0.isHeard(within: silence, at: now) }
+            var seen: [Shortfall] = []
             for standby in heard.isEmpty ? standbys : heard {
                 let view = standby.replication
                 let shortfall = Shortfall(
@@ -39,16 +42,18 @@ extension LossEstimate {
                     at: now
                 )
                 guard let shortfall else { return nil }
-                shortfalls.append(shortfall)
+                seen.append(shortfall)
             }
+            if let worst = seen.max(by: { $0.missing < $1.missing }) { shortfalls.append(worst) }
         }
         guard let worst = shortfalls.max(by: { $0.missing < $1.missing }) else { return nil }
+        let (gaps, counts) = (shortfalls.compactMap(\.gapBytes), shortfalls.compactMap(\.transactions))
         self.init(
             loss: worst.missing,
-            gapBytes: worst.gapBytes,
+            gapBytes: gaps.isEmpty ? nil : gaps.reduce(0, +),
             sampleAge: worst.sampleAge,
             origin: worst.origin,
-            transactions: worst.transactions
+            transactions: worst.transactions == nil ? nil : counts.reduce(0, +)
         )
     }
 }
@@ -94,14 +99,12 @@ private struct Shortfall {
             missing = max(lastWrite - min(complete, received.takenAt), .zero)
             gapBytes = Double(received.position.gap(to: newest.end))
             sampleAge = now - newest.at
+            // A source that is cut off writes on unseen: a count of the smaller part of the loss would play it down.
+            guard lastWrite - newest.at <= newest.at - complete else { return }
             // Each agent that looks at the source makes tests of its own, which no customer misses.
             let looks = sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == source.timeline }
-            let tests = looks.reduce(0) {
-                $0 + ($1.counts(after: received.position, until: received.takenAt)?.testWrites ?? 0)
-            }
-            transactions = source.counts(after: received.position, until: received.takenAt).map {
-                max($0.all - tests, 0)
-            }
+            let tests = looks.reduce(0) { $0 + ($1.counts(after: received.position)?.testWrites ?? 0) }
+            transactions = source.counts(after: received.position).map { max($0.all - tests, 0) }
         } else if let own = standby.lags[gauge] ?? standby.restorable[gauge] {
             origin = standby.lags[gauge] == nil ? .backup : nil
             sampleAge = now - own.takenAt
@@ -168,8 +171,8 @@ extension Watch {
         )
     }
 
-    /// Databases of regions that were replaced, and that came back with a history the active database does not have
-    /// (failure F13).
+    /// Databases of other regions with a history that the active database does not have: old primaries, and standbys that were
+    /// promoted by hand or by a move that was rolled back (failure F13).
     func divergences(of state: ApplicationState, at now: Instant) -> [DivergenceView] {
         let silence = state.plan.detection.silenceAfter
         let agents = agents(of: state.plan)
@@ -201,7 +204,8 @@ extension Watch {
                         beside: active,
                         on: own == nil ? absent ?? agent : agent,
                         database: database,
-                        isManaged: isManaged ? true : nil
+                        isManaged: isManaged ? true : nil,
+                        isAgentSilent: own == nil && absent != nil ? true : nil
                     )
                 }
             }
@@ -210,19 +214,26 @@ extension Watch {
 }
 
 extension DivergenceView {
-    /// `nil` where the active one has not left that history.
+    /// `nil` where nothing shows that they have parted.
     fileprivate init?(
         of log: PrimaryLog,
         beside active: PrimaryLog,
         on agent: AgentView,
         database: String?,
-        isManaged: Bool?
+        isManaged: Bool?,
+        isAgentSilent: Bool?
     ) {
-        guard let timeline = log.timeline, let activeTimeline = active.timeline, timeline < activeTimeline else {
-            return nil
-        }
+        // Every promotion begins a later timeline than the first.
+        guard let timeline = log.timeline, let activeTimeline = active.timeline, max(timeline, activeTimeline) > 1
+        else { return nil }
         // Where others came in between, the histories parted earlier than at the last fork.
-        let fork = activeTimeline == timeline + 1 ? active.fork : nil
+        let fork: LogPosition? =
+            switch activeTimeline - timeline {
+            case 1: active.fork
+            case -1: log.fork
+            case 0: active.fork.flatMap { other in log.fork.map { min($0, other) } }
+            case _: nil
+            }
         self.init(
             region: agent.region,
             agent: agent.id,
@@ -233,7 +244,8 @@ extension DivergenceView {
             activeTimeline: activeTimeline,
             fork: fork?.description,
             loneBytes: fork?.gap(to: log.end),
-            isManaged: isManaged
+            isManaged: isManaged,
+            isAgentSilent: isAgentSilent
         )
     }
 }

@@ -22,6 +22,9 @@ struct ReplicationView: Hashable, Sendable {
     /// The logs of databases that followed no other server when they were last seen.
     private(set) var primaries: [Gauge: PrimaryLog] = [:]
 
+    /// How servers were set up when they last took writes.
+    private(set) var writers: [Gauge: WriterSettings] = [:]
+
     /// The agent process that reported each gauge last.
     private var tellers: [Gauge: ProcessNumber] = [:]
 
@@ -37,7 +40,7 @@ struct ReplicationView: Hashable, Sendable {
         if let loss = LagSample(latest, .restorable, takenAt: heardAt - check.age) { restorable[gauge] = loss }
         if let position = latest.logPosition(.received) {
             primaries[gauge] = nil
-            received[gauge] = ReceivedLog(position: position, timeline: timeline, takenAt: heardAt - check.age)
+            received[gauge] = ReceivedLog(position, on: timeline, takenAt: heardAt - check.age, after: received[gauge])
         }
         guard let end = latest.logPosition(.end) else {
             if isNew { primaries[gauge] = nil }
@@ -51,6 +54,7 @@ struct ReplicationView: Hashable, Sendable {
             isFenced: isFenced,
             after: primaries[gauge]
         )
+        if !isFenced { writers[gauge] = WriterSettings(latest, seenAt: heardAt - check.age) }
         if let sentAfter, !isFenced {
             if sources[gauge] == nil || sources[gauge]?.timeline != timeline { sourcesSince[gauge] = heardAt }
             // The server may have answered at any moment since it was asked.
@@ -131,6 +135,52 @@ struct ReceivedLog: Hashable, Sendable {
     var position: LogPosition
     var timeline: Int?
     var takenAt: Instant
+    /// Its latest positions with the times when each was first seen, the present one last. Standbys are sampled at different moments,
+    /// so their latest positions alone do not tell which one has more.
+    private var history: [Mark]
+
+    private struct Mark: Hashable, Sendable {
+        var position: LogPosition
+        var since: Instant
+    }
+
+    fileprivate init(_ position: LogPosition, on timeline: Int?, takenAt: Instant, after older: ReceivedLog?) {
+        (self.position, self.timeline, self.takenAt) = (position, timeline, takenAt)
+        history = older.flatMap { $0.timeline == timeline && $0.position <= position ? $0.history : nil } ?? []
+        if history.last?.position != position { history.append(Mark(position: position, since: takenAt)) }
+        if history.count > Self.mostMarks { history.removeFirst() }
+    }
+
+    /// A position that it had reached by then; `nil` if none is known.
+    func reached(by moment: Instant) -> LogPosition? { history.last { $0.since <= moment }?.position }
+
+    /// The most that it can have had then; `nil` if it was not sampled since.
+    func most(at moment: Instant) -> LogPosition? {
+        takenAt < moment ? nil : history.first { $0.since >= moment }?.position ?? position
+    }
+
+    /// Several seconds of a busy source, at the shortest usual period of a check.
+    private static let mostMarks = 16
+}
+
+/// The settings of a server that takes writes.
+struct WriterSettings: Hashable, Sendable {
+    var isSynchronous: Bool
+    var archiving: WALArchiving?
+    var seenAt: Instant
+
+    fileprivate init(_ observation: Observation, seenAt: Instant) {
+        isSynchronous = observation.figure(.synchronous) == 1
+        archiving = observation.archiving
+        self.seenAt = seenAt
+    }
+}
+
+extension AgentView {
+    /// Its latest report of a check of its own region.
+    func report(of gauge: ReplicationView.Gauge) -> CheckReport? {
+        reports(on: gauge.application, subject: region).first { $0.check == gauge.check }
+    }
 }
 
 /// A standby that gets nothing from the active region.

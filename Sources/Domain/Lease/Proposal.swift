@@ -112,7 +112,8 @@ package enum GateOverride: String, Hashable, Codable, Sendable, CaseIterable {
     case targetHealth = "target-health"
     case readiness
     case unknownLoss = "unknown-loss"
-    /// The target's database was a primary itself: what the source wrote is not there.
+    /// The target's database was a primary itself: what the source wrote is not there. If the source's database is lost, a failover
+    /// with this override is a rollback: the old primary takes writes again.
     case oldPrimary = "old-primary"
 }
 
@@ -186,21 +187,27 @@ package struct LossEstimate: Hashable, Codable, Sendable {
 
     /// From the source's last write that the standby surely has, to the end of the source's writes.
     package var loss: Duration
-    /// The bytes that the standby had not yet received at its last sample, if known.
+    /// The bytes that the standby lacked at the last sample, if known. Later writes are not in it.
     package var gapBytes: Double?
     /// How old the sample is.
     package var sampleAge: Duration
     /// `nil` where the standby follows the source.
     package var origin: Origin?
-    /// About how many transactions the source was seen to have and the standby lacks; `nil` where they are not counted.
+    /// The transactions that the source was seen to have and the standby lacks. Later ones are not in it. `nil` where they are not
+    /// counted, or most of the loss is from after the last sample.
     package var transactions: Int?
+    /// For a rollback: when the application left the old primary, which has nothing from after that.
+    package var since: Timestamp?
 
+    /// Only the time is an upper bound, and the other figures say that they are none.
     package var summary: String {
+        let writes = "\(loss.roundedUp.text) of writes"
+        if let since { return "\(writes) (\(loss > .zero ? "all" : "none was possible") since \(since.text))" }
         let restored = origin == .backup ? " after a restore of the newest backup" : ""
         let age = sampleAge.roundedUp.text
-        let sample = gapBytes.map { "the standby was \(Int64($0)) bytes behind \(age) ago" } ?? "measured \(age) ago"
-        let count = transactions.flatMap { $0 > 0 ? "about \($0) transaction\($0 == 1 ? "" : "s"); " : nil } ?? ""
-        return "\(loss.roundedUp.text) of writes\(restored) (\(count)\(sample))"
+        let gap = gapBytes.flatMap { $0 > 0 ? "the standby was at least \(Int64($0)) bytes behind" : nil }
+        let count = transactions.flatMap { $0 > 0 ? "\($0) or more transactions; " : nil } ?? ""
+        return "\(writes)\(restored) (\(count)\(gap ?? "measured") \(age) ago)"
     }
 
     package init(
@@ -208,12 +215,14 @@ package struct LossEstimate: Hashable, Codable, Sendable {
         gapBytes: Double?,
         sampleAge: Duration,
         origin: Origin? = nil,
-        transactions: Int? = nil
+        transactions: Int? = nil,
+        since: Timestamp? = nil
     ) {
         self.loss = loss
         self.gapBytes = gapBytes
         self.sampleAge = sampleAge
         self.origin = origin
         self.transactions = transactions
+        self.since = since
     }
 }

@@ -23,6 +23,34 @@ package enum ReplicationFigure: String, Sendable {
     case transactions = "transactions"
     /// How many of them this agent has made as a test, since it started.
     case testWrites = "test_writes"
+    /// 1 if commits on a server that takes writes wait for standbys.
+    case synchronous = "replication_synchronous"
+    /// The ``WALArchiving`` of a server, by its number.
+    case archiving = "wal_archiving"
+}
+
+/// Whether a server archives its WAL; for a standby, whether it would after a promotion.
+package enum WALArchiving: Int, Hashable, Sendable {
+    /// `archive_mode` is off.
+    case off = 0
+    case on = 1
+    /// Neither `archive_command` nor `archive_library` stores anything.
+    case noCommand = 2
+    /// The last attempt has failed.
+    case failing = 3
+    /// The program that `archive_command` starts is not installed.
+    case missingProgram = 4
+
+    /// Why nothing is archived, and the fix; `nil` where it works.
+    package var defect: String? {
+        switch self {
+        case .on: nil
+        case .off: "archive_mode is off; set it and archive_command there, and restart the server"
+        case .noCommand: "neither archive_command nor archive_library stores anything; set one there, and reload"
+        case .failing: "its last attempt to archive failed; see pg_stat_archiver and the server's log there"
+        case .missingProgram: "the program that archive_command starts is not installed there"
+        }
+    }
 }
 
 extension Observation {
@@ -31,6 +59,9 @@ extension Observation {
         // Beyond this a number has no fractions, and neighbouring log positions look equal.
         figures[name.rawValue].flatMap { (0...0x1p53).contains($0) ? $0 : nil }
     }
+
+    /// What the check has found out about the archiving of WAL.
+    package var archiving: WALArchiving? { figure(.archiving).flatMap { WALArchiving(rawValue: Int($0)) } }
 
     package func logPosition(_ name: ReplicationFigure) -> LogPosition? {
         figure(name).map { LogPosition(bytes: UInt64($0)) }
@@ -109,11 +140,11 @@ package struct SourceSamples: Hashable, Sendable {
     /// The last moment up to which a standby that has received so much has everything.
     package func complete(with received: LogPosition) -> Instant? { samples.last { $0.end <= received }?.at }
 
-    /// The transactions that a standby lacked at the moment when it had received so much; `nil` where they are not counted.
-    package func counts(after received: LogPosition, until moment: Instant) -> Counts? {
-        guard let before = samples.last(where: { $0.end <= received })?.counts,
-            var counts = samples.last(where: { $0.end <= received || $0.at <= moment })?.counts
-        else { return nil }
+    /// The transactions up to the newest sample that a standby lacks which has received so much; `nil` where they are not counted.
+    package func counts(after received: LogPosition) -> Counts? {
+        guard let before = samples.last(where: { $0.end <= received })?.counts, var counts = newest?.counts else {
+            return nil
+        }
         // An agent that is restarted counts its tests from zero.
         (counts.all, counts.testWrites) = (counts.all - before.all, max(counts.testWrites - before.testWrites, 0))
         return counts

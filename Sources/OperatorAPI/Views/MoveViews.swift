@@ -117,12 +117,14 @@ package struct DivergenceView: Hashable, Codable, Sendable {
     package var activeEnd: String
     package var timeline: Int
     package var activeTimeline: Int
-    /// Where the active region's database left the other's history; `nil` if that is no longer known.
+    /// Where their histories parted; `nil` if that is no longer known.
     package var fork: String?
     /// The most bytes that were written there after that, including those that agents write as a test.
     package var loneBytes: UInt64?
     /// Whether no agent can remake it, as with a managed database; `nil` if one can.
     package var isManaged: Bool?
+    /// Whether the agent is silent, so that its host may be down; `nil` if it reports.
+    package var isAgentSilent: Bool?
 
     package init(
         region: RegionID,
@@ -134,7 +136,8 @@ package struct DivergenceView: Hashable, Codable, Sendable {
         activeTimeline: Int,
         fork: String?,
         loneBytes: UInt64?,
-        isManaged: Bool? = nil
+        isManaged: Bool? = nil,
+        isAgentSilent: Bool? = nil
     ) {
         self.region = region
         self.agent = agent
@@ -146,21 +149,27 @@ package struct DivergenceView: Hashable, Codable, Sendable {
         self.fork = fork
         self.loneBytes = loneBytes
         self.isManaged = isManaged
+        self.isAgentSilent = isAgentSilent
     }
+
+    /// Whether it was promoted beside the active database, and not replaced by that.
+    package var isPromoted: Bool { timeline >= activeTimeline }
 
     package var summary: String {
         let ends = "ends at \(end) on timeline \(timeline), the active one at \(activeEnd) on \(activeTimeline)"
-        let place = "the database in \(region) \(ends)"
+        let place = "the database in \(region) \(isPromoted ? "was promoted, and " : "")\(ends)"
         guard let fork, let loneBytes else { return "\(place); it is no longer known where they parted" }
         let lone = loneBytes == 0 ? "nothing was" : "at most \(loneBytes) bytes were"
         return "\(place); they parted at \(fork), and \(lone) written only in \(region) since"
     }
 
-    /// How it becomes a standby; always the same for one database.
+    /// How it becomes a standby; free of figures that change.
     package var advice: String {
         if isManaged == true { return "replace the database in \(region) by a new replica of the active one" }
         guard let database else { return "make the database in \(region) a standby of the active one" }
-        return "on the host of \(agent): holdfast-agent database rejoin \(database) --config /etc/holdfast/agent.yaml"
+        let place =
+            isAgentSilent == true ? "first bring back the host of \(agent); then there" : "on the host of \(agent)"
+        return "\(place): holdfast-agent database rejoin \(database) --config /etc/holdfast/agent.yaml"
     }
 
     /// Both in one line.

@@ -183,22 +183,6 @@ import Testing
         #expect(views.first?.targets.first?.loss?.transactions == 300)
     }
 
-    @Test func whatAStandbyHasNotReportedYetIsNotCountedAsLost() {
-        var samples = SourceSamples()
-        func at(_ seconds: Int) -> Instant { Instant(sinceBoot: .seconds(seconds)) }
-        for second in 1...3 {
-            let seen = Observation(
-                outcome: .passed,
-                summary: "",
-                took: .zero,
-                figures: ["transactions": Double(second * 10)]
-            )
-            samples.note(end: LogPosition(bytes: UInt64(second)), at: at(second), timeline: 1, counts: .init(seen))
-        }
-        #expect(samples.counts(after: LogPosition(bytes: 1), until: at(1))?.all == 0)
-        #expect(samples.counts(after: LogPosition(bytes: 1), until: at(3))?.all == 20)
-    }
-
     @Test func stoppedStandbyIsPagedOnceUntilItFollowsAgain() throws {
         let cluster = Cluster.healthy(.measured())
         func count(_ severity: Domain.Notification.Severity) -> Int {

@@ -12,7 +12,7 @@ extension Briefer {
         if let move = cluster.openRecovery(of: application)?.state.header, move.isMove {
             return badVerdict(on: move.source) + badVerdict(on: move.target)
         }
-        guard state.assignment.isActivated else { return [] }
+        guard state.assignment.isActivated else { return badVerdict(on: active) }
         let refusal = watch.refusalOfDatabases(to: application, in: active).map { ["writes fail: \($0)"] } ?? []
         // A check that is down says the same.
         let isSeen = watch.assessment(of: active, for: application)?.failingChecks.isEmpty == false
@@ -64,6 +64,8 @@ extension Briefer {
             + (stops.first.map { warnings(ofSource: $0.check) } ?? []).atMost(Self.mostAlike)
             + [loss.map { "a failover would lose \($0.summary)" }].compactMap(\.self)
             + state.plan.targets(from: active).flatMap(trouble(ofStandby:))
+            + watch.divergences(of: state, at: now.instant).filter(\.isPromoted).map(\.note)
+            + watch.archivingLapses(of: state)
     }
 
     /// Without the votes of other regions, which read as if those were down.

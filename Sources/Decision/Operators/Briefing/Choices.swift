@@ -7,13 +7,22 @@ extension Briefer {
     /// Adds the two sides of leaving the active region, or why it cannot be left.
     func offerFailover(in briefing: inout Briefing, isHeld: Bool) {
         let targets = state.plan.targets(from: active)
+        let cause = FailoverCause.failover(OperatorOrder(by: "", reason: ""))
         let judged = targets.map { target in
-            let cause = FailoverCause.failover(OperatorOrder(by: "", reason: ""))
             let intent = Recovery.Intent(application: application, cause: cause, target: target)
             return (target: target, denials: recovery.bestTarget(for: intent).denials)
         }
         let open = judged.filter { $0.denials.allSatisfy { [.freeze, .dataLoss].contains($0.gate) } }
-        guard let (target, denials) = open.min(by: { $0.denials.count < $1.denials.count }) else {
+        let fewest = open.map(\.denials.count).min()
+        let best = recovery.mostAdvanced(
+            of: open.filter { $0.denials.count == fewest }.map(\.target),
+            for: cause,
+            state
+        )
+        if let rollback = recovery.bestRollback(of: state), best.map({ losesLess(rollback, than: $0) }) ?? true {
+            return offer(rollback, in: &briefing)
+        }
+        guard let (target, denials) = open.first(where: { $0.target == best }) else {
             guard let (target, denials) = judged.first else { return }
             briefing.wrong += denials.map { isHeld ? "held: \($0)" : "it cannot move: \($0)" }
             briefing.waitsFor = "a repair of \(active), or of what keeps \(target) from taking over"
@@ -35,7 +44,7 @@ extension Briefer {
             going = Briefing.Next("to go on in \(target)", words.joined(separator: " "))
         }
         briefing.choices = [
-            Briefing.Choice("repair \(active), or wait for it: nothing is lost, and the trouble lasts until then"),
+            waiting,
             Briefing.Choice(text, command: going.command, loss: recovery.loss(in: target, state)?.loss),
         ]
         // A wrong failover is worse than a late one: people look first where customers may be served, or any amount may be lost.
@@ -46,6 +55,15 @@ extension Briefer {
             )
         }
         briefing.next = renewal ?? (service == .notServed ? going : briefing.next)
+    }
+
+    var waiting: Briefing.Choice {
+        Briefing.Choice("repair \(active), or wait for it: nothing is lost, and the trouble lasts until then")
+    }
+
+    private func losesLess(_ rollback: Rollback, than standby: RegionID) -> Bool {
+        guard let own = rollback.loss?.loss else { return false }
+        return recovery.loss(in: standby, state).map { own < $0.loss } ?? true
     }
 
     func unfreezing(_ condition: String) -> Briefing.Next {
@@ -104,7 +122,9 @@ extension Briefer {
             }
             ?? (state.plan.mayLoseWrites ? "it is unknown how many writes stay behind in \(active)" : nil)
         let costs = [time, loss].compactMap(\.self).joined(separator: ", and ")
-        return "go on in \(target)\(costs.isEmpty ? "" : ": \(costs)")"
+        let others = watch.otherStandbys(than: target, of: state).filter { $0.isAhead || $0.isSynchronous }
+        let warnings = others.map { "; \($0.summary(beside: target))" }.joined()
+        return "go on in \(target)\(costs.isEmpty ? "" : ": \(costs)")\(warnings)"
     }
 
     /// What yes and no do; `nil` for a question that no recovery waits for.
@@ -134,7 +154,8 @@ extension Briefer {
         }
         return switch step.action.agentStep {
         case .postgres(.promote): "the database takes no writes unless you have promoted it yourself"
-        case .postgres(.fence): "writes that the old database takes from now on are lost"
+        case .postgres(.fence):
+            "writes that the new database has not received are lost, also those that the old one takes from now on"
         case _: "the rest runs without what \(step.id) does"
         }
     }

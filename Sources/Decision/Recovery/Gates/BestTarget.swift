@@ -17,15 +17,21 @@ extension Recovery {
         var preparation: ExecutionID?
     }
 
-    /// The first target that no gate denies, or else the first one with what denies it.
+    /// The most advanced target that no gate denies, or else the most advanced of those with the fewest denials.
     func bestTarget(for intent: Intent) -> (target: RegionID?, denials: [Denial]) {
         guard let state = cluster.applications[intent.application] else {
             return (nil, [Denial(.plan, "there is no plan for \(intent.application)")])
         }
         let targets = intent.target.map { [$0] } ?? state.plan.targets(from: state.assignment.region)
         let judged = targets.map { (target: $0, denials: Gates.denials(inputs(intent, state, to: $0))) }
-        if let open = judged.first(where: \.denials.isEmpty) { return (open.target, []) }
-        return judged.first.map { ($0.target, $0.denials) } ?? (nil, [Denial(.plan, "the plan has no other region")])
+        let fewest = judged.map(\.denials.count).min()
+        let best = mostAdvanced(
+            of: judged.filter { $0.denials.count == fewest }.map(\.target),
+            for: intent.cause,
+            state
+        )
+        return judged.first { $0.target == best }.map { ($0.target, $0.denials) }
+            ?? (nil, [Denial(.plan, "the plan has no other region")])
     }
 
     /// The target of a move that is ordered, and all that keeps it from beginning.
@@ -79,7 +85,10 @@ extension Recovery {
             gauges: state.plan.gauges(of: .replicationLag).map(\.id),
             recoveryPoint: state.plan.objectives.rpo,
             cause: intent.cause,
-            now: now.wall
+            now: now.wall,
+            otherStandby: otherStandbys(than: target, for: intent.cause, state).first(where: \.isSynchronous),
+            rollback: rollback(to: target, state),
+            isSourceLost: isActiveRegionLost(state)
         )
     }
 
@@ -122,21 +131,37 @@ extension Recovery {
         let failing = reports.filter(state.plan.holdsMoves)
         let gauges = state.plan.gauges(of: .replicationLag).map(\.id)
         let pages = failing.filter { !$0.hasBeenUp && state.plan.check($0.check)?.uses.kind == .http }
+        let oldPrimaries = target == source ? [] : databasesWithoutSource(in: target, state)
         return TargetState(
             region: target,
             verdict: watch.standingVerdict(on: target, of: application),
             votes: (assessment?.votes ?? []).filter { $0.region != source }.map(\.vote),
             failingChecks: Set(failing.map(\.check)).sorted(),
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
-            databasesWithoutSource: target == source ? [] : databasesWithoutSource(in: target, state),
+            databasesWithoutSource: oldPrimaries,
             hasGuardian: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
             pagesNeverUp: state.plan.fencing == .lease ? pages.map(\.check).sorted() : [],
-            lagWarning: reports.lazy.filter { gauges.contains($0.check) }.compactMap(\.latest.warningText).first
+            lagWarning: reports.lazy.filter { gauges.contains($0.check) }.compactMap(\.latest.warningText).first,
+            areDatabaseHostsUp: oldPrimaries.allSatisfy { isHostUp(of: $0, in: target, state) }
         )
     }
 
-    /// The source may write until its last possible lease has ended and its fence has closed.
+    /// By the agents that can fence the database, which are on its host; by all of the region where none can.
+    private func isHostUp(of database: String, in region: RegionID, _ state: ApplicationState) -> Bool {
+        let (agents, fence) = (watch.agents.all(in: [region]), DatabaseAction.fence.hook(for: DatabaseName(database)))
+        let own = agents.filter { $0.hello?.hooks.contains(fence) == true }
+        return (own.isEmpty ? agents : own).contains {
+            $0.isConnected && $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
+        }
+    }
+
+    /// What a move to the target loses.
     func loss(in target: RegionID, _ state: ApplicationState) -> LossEstimate? {
+        rollback(to: target, state)?.loss ?? replicationLoss(in: target, state)
+    }
+
+    /// The source may write until its last possible lease has ended and its fence has closed.
+    func replicationLoss(in target: RegionID, _ state: ApplicationState) -> LossEstimate? {
         let isHealthy = watch.standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
         return watch.loss(
             in: target,
@@ -154,13 +179,13 @@ extension Plan {
     /// Whether a check measures from which server the database replicates.
     fileprivate func measures(_ database: String) -> Bool { !gauges(of: database).isEmpty }
 
-    fileprivate func gauges(of database: String) -> [ReplicationView.Gauge] {
+    func gauges(of database: String) -> [ReplicationView.Gauge] {
         gauges(of: .replicationLag).filter { $0.with["database"]?.scalarText == database }
             .map { ReplicationView.Gauge(application: application, check: $0.id) }
     }
 
     /// The databases that its runbooks make take writes.
-    fileprivate var promotedDatabases: [String] {
+    var promotedDatabases: [String] {
         let actions = scenarios.filter(\.movesRegion).flatMap(\.runbook).map(\.action)
         let promotions = actions.filter { $0.agentStep == .postgres(.promote) }
         return Set(promotions.compactMap { $0.with["database"]?.scalarText }).sorted()
@@ -193,6 +218,7 @@ extension Recovery {
         let seen = watch.agents.all(in: region, where: \.isConnected)
         return state.plan.promotedDatabases.filter { database in
             seen.contains { $0.followsNobody(database, of: state.plan) }
+                || isLeftAsPrimary(database, in: region, state)
         }
     }
 

@@ -32,6 +32,12 @@ package struct GateInputs: Sendable {
     package var recoveryPoint: Duration?
     package var cause: FailoverCause
     package var now: Timestamp
+    /// A standby that has, or may have, synchronously confirmed writes which the target lacks.
+    var otherStandby: OtherStandby?
+    /// The rollback to the target, where the source's database takes no writes and the target's is an old primary.
+    var rollback: Rollback?
+    /// Whether a move to the source cannot be finished, and no server there can be followed.
+    var isSourceLost = false
 }
 
 /// How ready a target is.
@@ -52,6 +58,8 @@ package struct TargetState: Hashable, Sendable {
     package var pagesNeverUp: [CheckID] = []
     /// What a check that measures its lag warns of.
     package var lagWarning: String?
+    /// The agents on the hosts of ``databasesWithoutSource`` report.
+    package var areDatabaseHostsUp = true
 }
 
 /// The gates before a failover, in the order in which they are listed to people.
@@ -74,7 +82,7 @@ package enum Gates {
         case .simultaneousFailovers: inputs.capDenial
         case .targetHealth: inputs.targetHealthDenial
         case .targetHealthier: inputs.targetHealthierDenial
-        case .dataLoss: inputs.lossDenial
+        case .dataLoss: inputs.confirmedLossDenial ?? inputs.lossDenial
         case .readiness: inputs.readinessDenial
         }
     }
@@ -82,6 +90,9 @@ package enum Gates {
 
 extension GateInputs {
     private func overrides(_ gate: GateOverride) -> Bool { cause.order?.overrides.contains(gate) ?? false }
+
+    /// Checks fail while the target's database is fenced, so they say nothing against a rollback.
+    private var isRollback: Bool { rollback != nil && cause.permitsRollback }
 
     /// Whether a person decides when it is made. Drills decide that themselves, and keep the same distance as failovers.
     private var isAtWill: Bool { cause.order != nil && cause.drill == nil }
@@ -115,6 +126,11 @@ extension GateInputs {
 
     fileprivate var targetHealthDenial: String? {
         guard !overrides(.targetHealth) else { return nil }
+        if isRollback {
+            return target.areDatabaseHostsUp
+                ? guardianDenial
+                : "the host of the old primary in \(target.region) does not report: bring it back first"
+        }
         if target.verdict != .healthy {
             return "\(target.region) is \(target.verdict?.rawValue ?? "not judged yet")"
         }
@@ -122,7 +138,11 @@ extension GateInputs {
         if !target.votes.isEmpty, !target.votes.contains(.up) {
             return "no other region sees \(target.region) up"
         }
-        return target.hasGuardian ? nil : "\(target.region) has no agent that can hold the write lease"
+        return guardianDenial
+    }
+
+    private var guardianDenial: String? {
+        target.hasGuardian ? nil : "\(target.region) has no agent that can hold the write lease"
     }
 
     /// A planned move is made between two healthy regions.
@@ -133,6 +153,15 @@ extension GateInputs {
             return "\(source) is healthy, so \(target.region) is not healthier"
         case .failover, .switchover, .failback, .declaration: return nil
         }
+    }
+
+    /// Synchronous replication promises that no confirmed write is lost, whatever the objective allows.
+    fileprivate var confirmedLossDenial: String? {
+        guard let otherStandby, !cause.accepts(loss) else { return nil }
+        let cost = loss.map { "would lose \($0.summary)" } ?? "the loss is unknown"
+        let option =
+            loss.map { "--accept-loss \($0.loss.withRoom)" } ?? "--override \(GateOverride.unknownLoss.rawValue)"
+        return "\(otherStandby.summary(beside: target.region)); \(cost) (to accept it: \(option))"
     }
 
     fileprivate var lossDenial: String? {
@@ -149,7 +178,7 @@ extension GateInputs {
         guard !gauges.isEmpty, !overrides(.unknownLoss) else { return nil }
         let names = gauges.map(\.rawValue).joined(separator: ", ")
         let remedy =
-            target.databasesWithoutSource.isEmpty
+            target.databasesWithoutSource.isEmpty || isRollback
             ? "accept it with --override \(GateOverride.unknownLoss.rawValue)" : "first do what readiness asks for"
         if let warning = target.lagWarning {
             return "the loss is unknown, and \(target.region) warns: \(warning) (\(remedy))"
@@ -160,20 +189,27 @@ extension GateInputs {
             """
     }
 
-    fileprivate var readinessDenial: String? {
-        let alone = target.databasesWithoutSource.joined(separator: ", ")
-        guard alone.isEmpty || overrides(.oldPrimary) else {
-            if let finishingMove {
-                return
-                    "database \(alone) of \(target.region) follows no other server, and the move to \(source) is not finished: \(finishingMove)"
-            }
-            let commands = target.databasesWithoutSource.map { "holdfast-agent database rejoin \($0)" }
-            return """
-                database \(alone) of \(target.region) follows no other server and lacks what \(source) wrote: its promotion would fail once \
-                \(source) takes no writes; on its host, run \(commands.joined(separator: ", and "))
-                """
+    private var oldPrimaryDenial: String {
+        let subject = "database \(target.databasesWithoutSource.joined(separator: ", ")) of \(target.region)"
+        if let rollback, isSourceLost {
+            return "\(subject) follows no other server, and \(source) is lost; \(rollback.offer)"
         }
-        guard !overrides(.readiness) else { return nil }
+        let otherwise = rollback.map { "; if the database of \(source) is lost, \($0.offer)" } ?? ""
+        if let finishingMove {
+            return
+                "\(subject) follows no other server, and the move to \(source) is not finished: \(finishingMove)\(otherwise)"
+        }
+        let commands = target.databasesWithoutSource.map { "holdfast-agent database rejoin \($0)" }
+        let place = target.areDatabaseHostsUp ? "on its host, run" : "first bring back its host, then run there"
+        return """
+            \(subject) follows no other server and lacks what \(source) wrote: its promotion would fail once \(source) takes no \
+            writes; \(place) \(commands.joined(separator: ", and "))\(otherwise)
+            """
+    }
+
+    fileprivate var readinessDenial: String? {
+        guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else { return oldPrimaryDenial }
+        guard !overrides(.readiness), !isRollback else { return nil }
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"
@@ -197,6 +233,32 @@ extension GateInputs {
                 """
         }
         return nil
+    }
+}
+
+extension FailoverCause {
+    /// Whether an operator has accepted this loss by name; `nil` is one that is unknown.
+    func accepts(_ loss: LossEstimate?) -> Bool {
+        guard let order else { return false }
+        guard let loss else { return order.overrides.contains(.unknownLoss) }
+        return order.acceptedLoss.map { $0 >= loss.loss } ?? false
+    }
+}
+
+extension OtherStandby {
+    /// One clause for operators.
+    func summary(beside target: RegionID) -> String {
+        let confirmed = isSynchronous ? ", possibly with synchronously confirmed writes" : ""
+        switch lead {
+        case .ahead(let bytes):
+            let amount = bytes.map { "\($0) bytes of WAL" } ?? "a later timeline"
+            return "the database in \(region) has \(amount) that \(target) lacks\(confirmed)"
+        case .unknown, .pending:
+            return """
+                the standby in \(region) does not report, and may have WAL that \(target) lacks\(confirmed): bring it back, or \
+                drain its agents if it is gone for good
+                """
+        }
     }
 }
 

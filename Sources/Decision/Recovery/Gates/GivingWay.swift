@@ -12,6 +12,8 @@ extension Recovery {
         guard givesWay(open, to: intent, state) else {
             return "execution \(open.id) has not ended; finish or abort it first"
         }
+        // An operator is not sent away to ask again: the commit waits instead.
+        guard !isTakenOverByOrder(open, intent.cause, state) else { return nil }
         let awaited = awaitedTries(of: open, state)
         guard !awaited.isEmpty, !isPlanted(.takeOverWaitsForNobody) else { return nil }
         return "execution \(open.id) gives way, and \(awaited.joined(separator: ", ")) is being stopped"
@@ -26,11 +28,32 @@ extension Recovery {
     mutating func makeWay(for intent: Intent) {
         guard let open = cluster.openRecovery(of: intent.application), !open.state.isAborting,
             let state = cluster.applications[intent.application], givesWay(open, to: intent, state),
+            !isTakenOverByOrder(open, intent.cause, state),
             bestTarget(for: intent).denials.allSatisfy({ $0.gate == .otherExecution })
         else { return }
         // A failover by order is wanted too: the end of a preparation then advises no other move.
         moves.want(intent.application, at: now.instant)
         advance(open.id, .abortRequested(by: nil, reason: "\(intent.cause.summary) takes over"))
+    }
+
+    /// Stops the move that an operator's proposal takes over.
+    ///
+    /// - Returns: whether hooks of it still run that the commit has to wait for.
+    mutating func stopMove(givingWayTo proposal: Proposal, _ state: ApplicationState) -> Bool {
+        guard let open = cluster.openRecovery(of: proposal.application),
+            isTakenOverByOrder(open, proposal.cause, state)
+        else { return false }
+        if !open.state.isAborting {
+            advance(open.id, .abortRequested(by: nil, reason: "\(proposal.cause.summary) takes over"))
+        }
+        return cluster.openRecovery(of: proposal.application).map { !awaitedTries(of: $0, state).isEmpty } ?? false
+    }
+
+    /// An operator's failover takes over from any move whose target is lost, and a rollback from any move.
+    private func isTakenOverByOrder(_ execution: Execution, _ cause: FailoverCause, _ state: ApplicationState) -> Bool {
+        guard case .failover = cause, execution.state.header.isMove else { return false }
+        let targets = state.plan.targets(from: state.assignment.region)
+        return isActiveRegionLost(state) || cause.permitsRollback && targets.contains { rollback(to: $0, state) != nil }
     }
 
     /// The epoch has moved: the execution that gave way ends in the same transaction, and names the steps that it
@@ -47,7 +70,7 @@ extension Recovery {
     private func givesWay(_ execution: Execution, to intent: Intent, _ state: ApplicationState) -> Bool {
         let header = execution.state.header
         if header.preparing != nil { return !intent.cause.isPlanned }
-        guard intent.cause.order == nil else { return false }
+        guard intent.cause.order == nil else { return isTakenOverByOrder(execution, intent.cause, state) }
         if header.source == header.target { return true }
         return header.kind == .manual && header.epoch == state.assignment.epoch && state.movedBy?.isPlanned == true
     }
