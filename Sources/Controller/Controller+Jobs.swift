@@ -20,7 +20,7 @@ extension Controller {
         case .recordOldGrantsEnded(let version): begin { await $0.recordOldGrantsEnded(before: version) }
         case .lease(let application, let order): begin { await $0.carryOut(order, for: application) }
         case .leave(let handOver): begin { $0.handle(.left(isStored: await $0.leave(handOver))) }
-        case .forget(let handOver): begin { await $0.forget(handOver) }
+        case .forget(let handOver, let owner): begin { await $0.forget(handOver, of: owner) }
         case .perform(let order):
             let part = part(of: order)
             begin { $0.handle(.stepEnded(order.key, await $0.perform(order, part))) }

@@ -60,11 +60,11 @@ extension Controller {
     }
 
     /// The machine orders it again until it is done.
-    func forget(_ handOver: HandOver) async {
+    func forget(_ handOver: HandOver, of owner: ControllerID) async {
         guard let process else { return }
         do throws(PortError) {
-            try await ports.store.forget(handOver, by: process)
-            handle(.forgotten)
+            try await ports.store.forget(handOver, of: owner, by: process)
+            if owner == settings.id { handle(.forgotten) }
         } catch {
             logger.warning(
                 "the last grants of an earlier process are not removed from the store",

@@ -122,7 +122,12 @@ package actor Controller {
     }
 
     private func keepTime() async throws {
+        var known: StoreProbe?
         while true {
+            if let probe = ports.store.probe, probe != known {
+                known = probe
+                handle(.storeProbed(probe))
+            }
             handle(.ticked)
             ports.supervisor.loopRan()
             sayWhetherReady()

@@ -118,8 +118,12 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         try perform(.leave) { state throws(BoardRefusal) in try state.coordination.leave(handOver, by: process) }
     }
 
-    package func forget(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        try perform(.forget) { state throws(BoardRefusal) in try state.coordination.forget(handOver, by: process) }
+    package func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
+        async throws(PortError)
+    {
+        try perform(.forget) { state throws(BoardRefusal) in
+            try state.coordination.forget(handOver, of: owner, by: process)
+        }
     }
 
     package func recordOldGrantsEnded(

@@ -68,11 +68,11 @@ package protocol CoordinationStore: Sendable {
     /// - Throws: ``PortError/Code/conditionFailed`` when this is not the newest process of its controller.
     func leave(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError)
 
-    /// Forgets what processes of this controller have left, of which this one knows that all has ended. What was left since
+    /// Forgets what processes of a controller have left, of which this process knows that all has ended. What was left since
     /// stays.
     ///
     /// - Throws: ``PortError/Code/conditionFailed`` when this is not the newest process of its controller.
-    func forget(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError)
+    func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess) async throws(PortError)
 
     /// Records that no grant of this controller under a set before the version is alive, if that set is the present one
     /// and is replacing this controller's (safety contract, 3.1 rule 7). A store keeps it with the set: the next change
@@ -96,11 +96,15 @@ package protocol CoordinationStore: Sendable {
 
     /// The result of the leader's last removal of old records; `nil` before the first, and if none is needed.
     var upkeep: StoreUpkeep? { get }
+
+    /// The newest probe of the store's members; `nil` before the first, and for a store without members.
+    var probe: StoreProbe? { get }
 }
 
 extension CoordinationStore {
     package var silence: Duration { .zero }
     package var upkeep: StoreUpkeep? { nil }
+    package var probe: StoreProbe? { nil }
 }
 
 /// The result of removing old records from a store.

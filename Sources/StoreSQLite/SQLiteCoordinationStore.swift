@@ -135,8 +135,10 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         try change { state throws(BoardRefusal) in (try state.leave(handOver, by: process), []) }
     }
 
-    package func forget(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        try change { state throws(BoardRefusal) in (try state.forget(handOver, by: process), []) }
+    package func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
+        async throws(PortError)
+    {
+        try change { state throws(BoardRefusal) in (try state.forget(handOver, of: owner, by: process), []) }
     }
 
     package func recordOldGrantsEnded(

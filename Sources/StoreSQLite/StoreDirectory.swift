@@ -27,6 +27,12 @@ package struct StoreDirectory: Hashable, Sendable, CustomStringConvertible {
             .contains { $0.contains("FLOCK") && $0.contains(":\(status.st_ino) ") }
     }
 
+    /// Tells this directory from each copy of it on the same running host; `nil` if it is missing.
+    package var fileNumber: String? {
+        var status = stat()
+        return stat(path, &status) == 0 ? "\(status.st_dev)-\(status.st_ino)" : nil
+    }
+
     /// Creates the directory and an empty database, readable only for the owner, if they are missing. They survive
     /// a power failure.
     func create() throws(PortError) {

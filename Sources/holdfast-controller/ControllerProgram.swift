@@ -65,6 +65,7 @@ struct ControllerProgram: AsyncParsableCommand {
                 id: place.id,
                 region: region,
                 address: file.advertise ?? address.reachable?.description,
+                instance: place.instance,
                 mostSimultaneousFailovers: file.mostSimultaneousFailovers ?? 5,
                 effectWindow: file.effectWindow?.value ?? ControllerSettings.defaultEffectWindow,
                 deadMan: file.deadMan.map { DeadMan(url: $0.url, every: $0.every.value) }

@@ -36,6 +36,7 @@ enum ControllerStore {
             settings,
             cluster: file.cluster,
             controller: file.id,
+            instance: file.instance,
             copy: copy,
             initialControllers: etcd.initialControllers ?? [],
             leaderSilence: etcd.leaderSilence?.value ?? EtcdCoordinationStore.defaultLeaderSilence,
@@ -85,7 +86,10 @@ enum ControllerStore {
         beside body: @escaping @Sendable () async throws -> Void
     ) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
-            if case .etcd(let store, _) = self { group.addTask { try await store.run() } }
+            if case .etcd(let store, let copy) = self {
+                group.addTask { try await store.run() }
+                group.addTask { try await store.probeMembers(besideCopyIn: copy.place) }
+            }
             if let shelf { group.addTask { try await keep(shelf, logger) } }
             group.addTask { try await body() }
             _ = try await group.next()
@@ -119,5 +123,15 @@ enum ControllerStore {
             await store.close()
             try await copy.close()
         }
+    }
+}
+
+extension ControllerFile {
+    /// The same for all processes that the lock on this data directory keeps apart, and another on a clone of the host.
+    var instance: String? {
+        guard let boot = try? BootID.current(), let directory = StoreDirectory(dataDirectory.path).fileNumber else {
+            return nil
+        }
+        return "\(boot)/\(directory)"
     }
 }

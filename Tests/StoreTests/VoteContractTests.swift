@@ -149,12 +149,15 @@ import Testing
             #expect(second.handOver == left(7))
             #expect(second.board.handOvers == [StoreKind.controller: left(7)], "the leader sees it")
             try await scene.expectRefused(saying: "replaced") { try await $0.store.leave(left(8), by: $0.process) }
-            try await scene.expectRefused(saying: "replaced") { try await $0.store.forget(left(7), by: $0.process) }
+            try await scene.expectRefused(saying: "replaced") {
+                try await $0.store.forget(left(7), of: StoreKind.controller, by: $0.process)
+            }
             try await store.leave(left(9), by: second.process)
-            try await store.forget(left(7), by: second.process)
+            try await store.forget(left(7), of: StoreKind.controller, by: second.process)
+            try await store.forget(left(9), of: "another", by: second.process)
             let third = try await store.register(StoreKind.controller, at: .somewhere)
             #expect(third.handOver == left(9), "an order that comes late forgets nothing else")
-            try await store.forget(left(9), by: third.process)
+            try await store.forget(left(9), of: StoreKind.controller, by: third.process)
             #expect(try await store.register(StoreKind.controller, at: .somewhere).handOver == HandOver())
         }
     }

@@ -82,6 +82,19 @@ tests:
           - exp_labels: {severity: page, channel: on-call}
             exp_annotations: {summary: "Messages do not get through on on-call: holdfast notify test on-call"}
 
+  - name: A member of etcd that one controller misses is no alarm, one that all miss is
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_store_member_healthy{instance="c1", member="c3", region="eu-west-1"}', values: 0x20}
+      - {series: 'holdfast_store_member_healthy{instance="c2", member="c3", region="eu-west-1"}', values: 1x5 0x15}
+    alert_rule_test:
+      - {alertname: HoldfastStoreMemberUnhealthy, eval_time: 5m}
+      - alertname: HoldfastStoreMemberUnhealthy
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: page, member: c3}
+            exp_annotations: {summary: "The etcd member c3 does not work: holdfast controllers"}
+
   - name: A restart is no alarm
     interval: 1m
     input_series:

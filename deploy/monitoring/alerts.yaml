@@ -36,6 +36,13 @@ groups:
         labels: {severity: page}
         annotations: {summary: "Messages do not get through on {{ $labels.channel }}: holdfast notify test {{ $labels.channel }}"}
 
+      # A controller that is cut off sees no member work.
+      - alert: HoldfastStoreMemberUnhealthy
+        expr: max by (member) (holdfast_store_member_healthy) == 0
+        for: 2m
+        labels: {severity: page}
+        annotations: {summary: "The etcd member {{ $labels.member }} does not work: holdfast controllers"}
+
       - alert: HoldfastControllerMissing
         expr: up{job="holdfast-controller"} == 0
         for: 2m

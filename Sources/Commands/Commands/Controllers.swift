@@ -139,7 +139,32 @@ private enum ControllersText {
                 oldGrants(entry)
             )
         }
-        return [leader(view)] + table.lines() + [foot(view)]
+        return [leader(view)] + table.lines() + (view.storeMembers.map(storeMembers) ?? []) + [foot(view)]
+    }
+
+    private static func storeMembers(_ members: [ControllersView.StoreMemberEntry]) -> [StyledText] {
+        var table = Table("ETCD MEMBER", "REGION", "URL", "STATE", "NOT REACHED BY")
+        for member in members {
+            table.add(
+                StyledText(member.name),
+                StyledText(member.region?.rawValue ?? "unknown"),
+                StyledText(member.url, .faint),
+                state(of: member),
+                member.unreachedBy.isEmpty
+                    ? "–" : StyledText(member.unreachedBy.map(\.rawValue).joined(separator: ", "), .warning)
+            )
+        }
+        return [StyledText()] + table.lines()
+            + members.compactMap(\.problem).map { StyledText("✗ ", .bad) + StyledText($0) } + [StyledText()]
+    }
+
+    private static func state(of member: ControllersView.StoreMemberEntry) -> StyledText {
+        switch member.state {
+        case .healthy where member.disconnectedFrom.isEmpty: StyledText("healthy", .good)
+        case .healthy: StyledText("not connected to \(member.disconnectedFrom.joined(separator: ", "))", .bad)
+        case .almostFull: StyledText("almost full", .bad)
+        case .alarm, .partitioned, .refusing, .unreachable, .unlisted: StyledText(member.state.rawValue, .bad)
+        }
     }
 
     private static func leader(_ view: ControllersView) -> StyledText {

@@ -34,11 +34,13 @@ extension ControllerMachine {
         case storeAnswered(ago: Duration)
         /// The coordination store has refused to work, or could not be reached, for this reason.
         case storeFailed(String)
+        /// The members of the coordination store were probed, with another result than before.
+        case storeProbed(StoreProbe)
         /// The process is to stop by plan, and gives up its leadership.
         case stopOrdered
         /// The answer to ``ControllerEffect/leave(_:)``.
         case left(isStored: Bool)
-        /// The store has done ``ControllerEffect/forget(_:)``.
+        /// The store has done ``ControllerEffect/forget(_:of:)`` for this controller.
         case forgotten
         /// The answer to ``ControllerEffect/notifyWithoutQuorum(_:)``.
         case notifiedWithoutQuorum(PendingNotification, failure: DeliveryFailure?)
@@ -68,7 +70,7 @@ extension ControllerMachine.Event {
         case .boardChanged, .electionWon, .leadershipLost, .followed, .refolded, .agentConnected, .agentDisconnected,
             .agentSaid, .asked, .planOffered, .leaseStoreAnswered, .stepEnded, .stepInspected, .dnsSeen, .dnsAdopted,
             .dnsClockMeasured, .dnsNeighboursSeen, .channelTried, .turnSeen, .acknowledgementsSeen, .acknowledgedByLink,
-            .storeTidied, .certificateShown,
+            .storeProbed, .storeTidied, .certificateShown,
             .notifiedWithoutQuorum, .notificationEnded, .stopOrdered, .left, .forgotten:
             false
         }

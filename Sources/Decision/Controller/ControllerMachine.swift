@@ -67,6 +67,7 @@ package struct ControllerMachine: Sendable {
         case .leaseStoreAnswered(let application, let answer): watch(.leaseStoreAnswered(application, answer))
         case .storeAnswered(let age): watch(.storeAnswered(ago: age))
         case .storeFailed(let reason): watch(.storeFailed(reason))
+        case .storeProbed(let probe): watch(.storeProbed(probe))
         case .stopOrdered: watch(.stopOrdered)
         case .left(let isStored): watch(.left(isStored: isStored))
         case .forgotten: watch(.forgotten)

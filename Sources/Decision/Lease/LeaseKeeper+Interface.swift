@@ -140,6 +140,8 @@ struct LedgerEntry: Hashable, Sendable {
         var entry: HandOver.Entry
         /// Until then a guardian may write under it, its fence included.
         var until: Instant
+        /// The guardian has reported a newer grant, so that only seconds are left of this one.
+        var isReplaced = false
     }
 
     /// When the last grant is dead on any clock, its fence included.
@@ -153,4 +155,10 @@ struct LedgerEntry: Hashable, Sendable {
     }
     /// It has fenced after the last report that was granted a lease.
     var isConfirmedFenced: Bool { fencedSince > report }
+}
+
+extension AwaitedGrant {
+    init(_ entry: HandOver.Entry) {
+        self.init(application: entry.application, agent: entry.guardian.agent, ttl: entry.terms.ttl)
+    }
 }

@@ -43,6 +43,8 @@ package struct LeaseKeeper: Sendable {
     private var earlierSetsGrantUntil: Instant
     /// Until then, guardians that this process does not know may write under grants of its predecessor (rule 6).
     private let strangersHoldUntil: Instant
+    /// Until then, last grants of its predecessors may be alive.
+    private var inheritedUntil = Instant.boot
     private let startedAt: Instant
 
     /// - Parameters:
@@ -397,7 +399,8 @@ extension LeaseKeeper {
                 left: LedgerEntry.Left(entry: entry, until: now + entry.terms.longestHold)
             )
         }
-        earlierSetsGrantUntil = ledger.values.map(\.deadAt).reduce(earlierSetsGrantUntil, max)
+        inheritedUntil = ledger.values.map(\.deadAt).max() ?? .boot
+        earlierSetsGrantUntil = max(earlierSetsGrantUntil, inheritedUntil)
     }
 
     /// A guardian accepts no grant that answers an older report than its present grant of the same controller, and a last grant
@@ -406,7 +409,7 @@ extension LeaseKeeper {
     private func left(_ entry: LedgerEntry, after lease: LeaseReport, at now: Instant) -> LedgerEntry.Left? {
         guard var left = entry.left, lease.held[controller] ?? 0 > left.entry.report else { return entry.left }
         let promise = LeaseTerms(ttl: Guardian.longestPromise, fenceTimeout: left.entry.terms.fenceTimeout)
-        left.until = min(left.until, now + promise.longestHold)
+        (left.until, left.isReplaced) = (min(left.until, now + promise.longestHold), true)
         return left
     }
 
@@ -419,6 +422,16 @@ extension LeaseKeeper {
     /// Last grants of earlier processes that may still be valid.
     package func leftAlive(at now: Instant) -> [HandOver.Entry] {
         ledger.values.compactMap(\.left).filter { $0.until > now }.map(\.entry)
+    }
+
+    /// A last grant of an earlier process that a vote would have to wait out in full: its guardian has reported neither a newer grant nor
+    /// a closed fence.
+    func awaitedGrant(at now: Instant) -> AwaitedGrant? {
+        guard now < inheritedUntil else { return nil }
+        let awaited = ledger.values.filter { !$0.isConfirmedFenced }.compactMap(\.left).filter {
+            !$0.isReplaced && $0.until > now
+        }
+        return awaited.map(\.entry).min { $0.guardian < $1.guardian }.map(AwaitedGrant.init)
     }
 
     // MARK: The stop

@@ -12,8 +12,8 @@ package enum ControllerEffect: Sendable {
     case recordOldGrantsEnded(before: ControllerSetVersion)
     /// Store what is left to guardians when this process stops; answered by the event `left`.
     case leave(HandOver)
-    /// Let the store forget what processes before have left.
-    case forget(HandOver)
+    /// Let the store forget what earlier processes of a controller have left.
+    case forget(HandOver, of: ControllerID)
     /// Any step but those that agents or this machine carry out.
     case perform(StepOrder)
     case inspect(StepOrder)

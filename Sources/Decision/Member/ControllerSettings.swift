@@ -7,6 +7,8 @@ package struct ControllerSettings: Hashable, Sendable {
     package var region: RegionID
     /// Where operators reach it, for those who asked another controller; `nil` if that is not known.
     package var address: String?
+    /// Its ``Publication/instance``.
+    package var instance: String?
     /// How many applications may be moved at once (failure F10).
     package var mostSimultaneousFailovers: Int
     /// How long after the store confirmed its leadership a controller may still make calls that nothing outside would
@@ -23,6 +25,7 @@ package struct ControllerSettings: Hashable, Sendable {
         id: ControllerID,
         region: RegionID,
         address: String? = nil,
+        instance: String? = nil,
         mostSimultaneousFailovers: Int = 5,
         effectWindow: Duration = Self.defaultEffectWindow,
         deadMan: DeadMan? = nil
@@ -30,6 +33,7 @@ package struct ControllerSettings: Hashable, Sendable {
         self.id = id
         self.region = region
         self.address = address
+        self.instance = instance
         self.mostSimultaneousFailovers = mostSimultaneousFailovers
         self.effectWindow = effectWindow
         self.deadMan = deadMan

@@ -13,6 +13,7 @@ extension Operators {
             [:],
             Double(cluster.position.rawValue)
         )
+        measureStore(in: &metrics)
         measureAgents(in: &metrics)
         measureMoves(in: &metrics)
         let overdue = Dictionary(grouping: recovery.drillViews(at: now).filter(\.isOverdue), by: \.application)
@@ -26,6 +27,18 @@ extension Operators {
 
     /// Whether the store has confirmed within the last seconds that a controller leads.
     var isConfirmed: Bool { watch.knownLeader(at: now) != nil }
+
+    private func measureStore(in metrics: inout Metrics) {
+        let members = watch.storeMembers(at: now)
+        for member in members.all {
+            metrics.gauge(
+                "store_member_healthy",
+                "1 while the member of etcd is in the quorum, is connected to its peers, and has room.",
+                ["member": member.probed.name, "region": member.region?.rawValue ?? "unknown"],
+                is: member.probed.state == .healthy && members.all.allSatisfy { members.areConnected(member, $0) }
+            )
+        }
+    }
 
     private func measureAgents(in metrics: inout Metrics) {
         let silence = watch.shortestSilence

@@ -39,7 +39,8 @@ struct Operators: Room {
 
     private mutating func carryOut(_ command: OperatorCommand, for request: RequestNumber, by name: OperatorName) {
         if let view = view(for: command, at: now) { return show(view, for: request) }
-        guard isLeader else { return pointToLeader(request) }
+        // Without the store a leader can journal nothing, and may have been replaced.
+        guard isLeader, !watch.isStoreSilent(at: now) else { return pointToLeader(request) }
         switch command {
         case .status, .explain, .agents, .ready, .objectives, .objectivesHistory, .showPlan, .incidents, .incident,
             .executions, .execution, .drills, .testChannel, .journal, .controllers, .backup, .followUps, .someAgents,

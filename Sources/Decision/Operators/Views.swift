@@ -65,8 +65,23 @@ extension Operators {
                     hasEndedOldGrants: set.outgoing.map { $0.contains(id) ? board.oldGrantsEnded.contains(id) : nil }
                         ?? nil
                 )
-            }
+            },
+            storeMembers: storeMembers(at: now)
         )
+    }
+
+    private func storeMembers(at now: Moment) -> [ControllersView.StoreMemberEntry]? {
+        let members = watch.storeMembers(at: now)
+        guard !members.all.isEmpty else { return nil }
+        return members.all.map { member in
+            ControllersView.StoreMemberEntry(
+                member.probed,
+                region: member.region,
+                unreachedBy: member.unreachedBy,
+                disconnectedFrom: members.all.filter { !members.areConnected(member, $0) }.map(\.probed.name),
+                problem: members.fault(of: member)?.words
+            )
+        }
     }
 
     private func status(at now: Moment) -> StatusView {

@@ -11,10 +11,8 @@ struct ControllerPages: Sendable {
     fileprivate var spokenFor: (leader: ControllerID, channels: [Channel])?
     /// The last known problems of each controller, as the leader knows them.
     fileprivate var known: [ControllerID: Set<String>] = [:]
-    /// Why the coordination store is not kept small, where people were not told yet.
-    fileprivate var untoldUpkeep: String?
 
-    mutating func stopLeading() { (judgingNothingSince, known, untoldUpkeep) = (nil, [:], nil) }
+    mutating func stopLeading() { (judgingNothingSince, known) = (nil, [:]) }
 }
 
 // When nothing can be decided (safety contract, 3.5), every controller that sees it pages, by channels that need
@@ -31,12 +29,28 @@ extension People {
             .page,
             Self.quorumKey,
             Self.quorumTitle,
-            [
-                "\(reason), reported by controller \(settings.id) after \(QuorumWatch.patience.text)",
-                "until this is fixed, nothing moves, automatically or by order; leases are still renewed",
-            ] + IncidentSubject.quorum.lastLines(of: nil),
+            ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.patience.text)"] + lostRegions
+                + watch.storeMembers(at: now).faults.map(\.words)
+                + [
+                    "until this is fixed, nothing moves, automatically or by order; leases are renewed where agents reach a majority of the controllers"
+                ]
+                + IncidentSubject.quorum.lastLines(of: nil),
             to: channels(for: nil)
         )
+    }
+
+    /// No leader journals these verdicts, so no other page names them. They are this controller's own.
+    private var lostRegions: [String] {
+        let lost = cluster.applicationsByPriority.compactMap {
+            application -> (line: String, application: ApplicationID)? in
+            guard let region = cluster.applications[application]?.assignment.region, !watch.isBlind(at: now.instant),
+                let verdict = watch.standingVerdict(on: region, of: application), verdict != .healthy
+            else { return nil }
+            return ("the active region \(region) is \(verdict.rawValue)", application)
+        }
+        return lost.map(\.line).unique.map { line in
+            "\(line), and \(lost.filter { $0.line == line }.map(\.application).names) cannot fail over"
+        }
     }
 
     mutating func noteQuorumIsBack(after trouble: UndecidedView) {
@@ -117,21 +131,20 @@ extension People {
 extension People {
     /// Pages when a controller lacks more than it did before.
     mutating func pageAboutReadiness() {
-        if let failure = controllers.untoldUpkeep {
-            controllers.untoldUpkeep = nil
-            raiseOnce(.store, "the coordination store is filling up", details: [failure])
-        }
         let everyone = board.controllerSet.everyone
         for controller in everyone {
-            guard let shortfalls = board.publications[controller]?.shortfalls else { continue }
+            guard let publication = board.publications[controller] else { continue }
+            let (shortfalls, defects) = (publication.shortfalls ?? [], publication.health?.defects ?? [])
+            // It has not tried everything yet.
+            guard publication.shortfalls != nil || !defects.isEmpty else { continue }
             let subject = IncidentSubject.controller(controller)
-            let names = shortfalls.map(\.name)
+            let names = shortfalls.map(\.name) + defects.map(\.part)
             let known = controllers.known[controller]
             controllers.known[controller] = Set(names)
             if names.isEmpty {
                 settle(subject, "it is ready for a failover again")
             } else if !names.allSatisfy({ known?.contains($0) ?? cluster.hasTold($0, about: subject) }) {
-                raise(subject, Self.title(of: controller), details: shortfalls.map(\.words))
+                raise(subject, Self.title(of: controller), details: shortfalls.map(\.words) + defects.map(\.words))
             }
         }
         for incident in cluster.openIncidents {
@@ -170,11 +183,6 @@ extension People {
         notifyWithoutQuorum(.page, key, title, details, to: news)
         let old = before.filter { !channels.contains($0) }
         notifyWithoutQuorum(.resolved, key, "resolved: \(title)", ["\(leader) can send messages there again"], to: old)
-    }
-
-    mutating func noteTidied(failure: String?) {
-        controllers.untoldUpkeep = failure
-        if failure == nil { settle(.store, "it has room again") }
     }
 }
 

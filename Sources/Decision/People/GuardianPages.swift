@@ -196,9 +196,24 @@ extension People {
         }
         let lines = thin.sorted { $0.key < $1.key }.map { Self.words(of: $0.key, guardians: $0.value) }
         let regions = Set(thin.keys.map(\.region)).sorted().map(\.rawValue).joined(separator: ", ")
-        let remedy =
-            "an agent gets grants only of the controllers that its file names (controllers): add a new one there"
-        raise(.leases, "losing one more controller fences \(regions)", details: lines + [remedy])
+        let missing = board.controllerSet.everyone.filter { controller in
+            thin.keys.contains { !$0.granting.contains(controller) }
+        }
+        raise(.leases, "losing one more controller fences \(regions)", details: lines + missing.flatMap(causes))
+    }
+
+    /// Why a controller gives guardians no grants, and the fix. Its member of etcd is often lost with it.
+    private func causes(ofMissing controller: ControllerID) -> [String] {
+        let title = "controller \(board.title(of: controller))"
+        guard !member.isThere(controller) else {
+            return ["\(title) is online, but these agents get no grants from it: \(board.connecting(to: controller))"]
+        }
+        let faults = watch.storeMembers(at: now).faults.filter {
+            $0.region != nil && $0.region == board.places[controller]?.region
+        }
+        return [
+            "\(title) is down or cut off: restart no other, and on its host run systemctl start holdfast-controller"
+        ] + faults.map(\.words)
     }
 
     private static func words(of lease: ThinLease, guardians: Int) -> String {

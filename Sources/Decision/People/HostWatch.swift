@@ -7,6 +7,8 @@ struct HostWatch: Sendable {
     /// When certificates end that were shown since people were last told.
     fileprivate var endings: [PeerIdentity: Timestamp] = [:]
     fileprivate var endingsDueAt: Instant?
+    /// The same for agents and controllers, with when each was last shown: a renewed one is not shown again.
+    fileprivate var expiring: [PeerIdentity: (end: Timestamp, shownAt: Instant)] = [:]
     /// The open troubles that this leader knows people to have heard of.
     fileprivate var told: [IncidentSubject: [String: Told]] = [:]
     /// When shortages were over, for as long as one that comes back counts as the same.
@@ -26,6 +28,11 @@ struct HostWatch: Sendable {
     private static let patience = Duration.seconds(10)
     /// What is busy may be short every few minutes: once it has come back, that is one trouble, and one page.
     private static let patienceAfterRelapse = Duration.seconds(1800)
+
+    /// A week leaves time for a weekend, and for the renewal on every host.
+    fileprivate static let lastWarning = Duration.seconds(7 * 86_400)
+    /// A connection shows its certificate every ten minutes.
+    fileprivate static let renewedAfter = Duration.seconds(720)
 
     fileprivate var shortagesOverAt: Instant? { told[.shortages]?.values.map(\.end).min() }
 
@@ -59,7 +66,8 @@ private struct HostTrouble: Hashable {
 extension People {
     mutating func note(_ trouble: CertificateTrouble, of peer: PeerIdentity) {
         switch (trouble, peer) {
-        case (.endsSoon(let end), _): hostWatch.endings[peer] = end
+        case (.endsSoon(let end), .operator): hostWatch.endings[peer] = end
+        case (.endsSoon(let end), _): (hostWatch.endings[peer], hostWatch.expiring[peer]) = (end, (end, now.instant))
         case (_, .agent(let region, let id)):
             // Whoever shows a refused certificate has not proven its key. So it explains only why a known agent is missing.
             guard let agent = watch.agents[id], agent.region == region, !agent.isConnected else { return }
@@ -72,7 +80,7 @@ extension People {
     /// Pages once for each trouble, and ends the incident when none is left.
     mutating func pageAboutHosts() {
         forgetThoseLetIn()
-        tell(refusals, about: .certificates)
+        tell(refusals + expiringCertificates, about: .certificates)
         tell(shortages, about: .shortages)
         mentionEndings()
     }
@@ -138,11 +146,36 @@ extension People {
         notify(.note, .certificates, id, title, news, to: channels(for: nil))
     }
 
+    /// Those that end within a week: they are paged about until they are renewed.
+    fileprivate var expiringCertificates: [HostTrouble] {
+        hostWatch.expiring.compactMap { peer, shown in
+            guard now.instant < shown.shownAt + HostWatch.renewedAfter, shown.end > now.wall,
+                shown.end - now.wall < HostWatch.lastWarning, let region = region(of: peer)
+            else { return nil }
+            let name = "the expiring certificate of \(peer.words)"
+            return HostTrouble(
+                name: name,
+                state: "ends at \(shown.end.text)",
+                region: region,
+                words: "\(name) ends at \(shown.end): \(peer.renewal)"
+            )
+        }.sorted { $0.name < $1.name }
+    }
+
+    private func region(of peer: PeerIdentity) -> RegionID? {
+        switch peer {
+        case .agent(let region, _): region
+        case .controller(let id): board.places[id]?.region
+        case .operator: nil
+        }
+    }
+
     /// When the leader looks at them again, even if nothing happens.
     var hostDues: [Instant] {
         [
             hostWatch.endingsDueAt, hostWatch.shortagesOverAt,
             member.leadsSince.map { $0 + Self.timeToHearAll },
+            hostWatch.expiring.values.map { $0.shownAt + HostWatch.renewedAfter }.filter { $0 > now.instant }.min(),
         ].compactMap { $0 }
     }
 
@@ -190,9 +223,10 @@ extension People {
     /// What could spoil a failover of the application if nobody sees to it.
     func troubleOfHosts(of state: ApplicationState) -> [String] {
         let regions = state.plan.regions.map(\.id)
+        let members = watch.storeMembers(at: now).faults.map(\.words)
         let store = cluster.openIncident(about: .store).map { "\($0.headline): holdfast incidents show \($0.id)" }
         let troubles = refusals.filter { regions.contains($0.region) } + shortages(of: watch.agents(of: state.plan))
-        return [store].compactMap { $0 } + troubles.map(\.words)
+        return (members.isEmpty ? [store].compactMap { $0 } : members) + troubles.map(\.words)
     }
 }
 

@@ -33,6 +33,7 @@ struct People: Room {
     /// Those that came by links, until the journal has them.
     var linkAcknowledgements: [LinkAcknowledgement] = []
     var controllers = ControllerPages()
+    var store = StoreWatch()
     var guardians = GuardianWatch()
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
@@ -66,7 +67,7 @@ struct People: Room {
             note(turn, by: rota, of: application, failure: failure)
         case .acknowledgementsSeen(let page, let seen, let failure): note(seen, of: page, failure: failure)
         case .acknowledgedByLink(let acknowledgement): take(acknowledgement)
-        case .storeTidied(let failure): noteTidied(failure: failure)
+        case .storeTidied(let failure): store.noteTidied(failure: failure)
         case .certificateShown(let peer, let trouble): note(trouble, of: peer)
         case .lookBegan: passOnLinkAcknowledgements()
         case .ticked: review()
@@ -105,6 +106,7 @@ struct People: Room {
         // These write records that a member which waits for its upgrade could not read.
         let isReadByAll = member.olderMember == nil
         if isReadByAll {
+            pageAboutStore()
             pageAboutReadiness()
             pageAboutHosts()
         }
@@ -129,7 +131,7 @@ struct People: Room {
         else { return now.instant }
         let news = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
         let pages = news.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues
-        return min(due, first(of: pages + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
+        return min(due, first(of: pages + storeDues + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
     }
 
     /// The next leader starts to watch these from the beginning.
@@ -138,6 +140,6 @@ struct People: Room {
         hostWatch.stopLeading()
         lossWatch.stopLeading()
         (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
-        (guardians, infrastructureSeenAt) = (GuardianWatch(), nil)
+        (store, guardians, infrastructureSeenAt) = (StoreWatch(), GuardianWatch(), nil)
     }
 }

@@ -11,6 +11,11 @@ struct Leases: Sendable {
     fileprivate(set) var drainedSince: [AgentID: Instant] = [:]
     /// Since when each controller has had no grant alive, as far as this one knows.
     fileprivate var grantsEnded: [ApplicationID: [ControllerID: Instant]] = [:]
+    /// When the last grants of other controllers expire, and from when on the store may be asked again to forget them.
+    fileprivate var expiry = LastGrantExpiry()
+    fileprivate var forgetAgainAt = Instant.boot
+
+    var dues: [Instant] { keepers.values.compactMap(\.grantsEnd) + expiry.dues + [forgetAgainAt] }
 
     init(after left: HandOver) { handOver = left.entries.isEmpty ? .nothing : .inherited(left, askedAt: nil) }
 
@@ -29,6 +34,7 @@ extension Watch {
             leases.grantsEnded = [:]
         }
         member.adopt(board)
+        leases.expiry.observe(board.handOvers, at: now.instant)
         leases.noteDrains(in: cluster, at: now.instant)
         for application in board.applications.keys.sorted() {
             guard let newer = board.applications[application] else { continue }
@@ -243,7 +249,17 @@ extension Watch {
             board.applications.keys.allSatisfy({ leases.keepers[$0] != nil })
         else { return }
         leases.handOver = .inherited(left, askedAt: now.instant)
-        emitNow(.forget(left))
+        emitNow(.forget(left, of: settings.id))
+    }
+
+    /// The leader does the same for controllers that are offline: at their start they could not tell how long they were.
+    mutating func forgetExpiredLastGrants() {
+        guard isLeader, now.instant >= leases.forgetAgainAt else { return }
+        // One that is online waits as it has learned at its start, and proposals allow for that by the board.
+        for (controller, handOver) in leases.expiry.expired(at: now.instant) where !member.isThere(controller) {
+            leases.forgetAgainAt = now.instant + Self.reaskPause
+            emitNow(.forget(handOver, of: controller))
+        }
     }
 
     mutating func noteForgotten() {
@@ -252,25 +268,6 @@ extension Watch {
 
     /// Long enough for the store to answer.
     private static var reaskPause: Duration { .seconds(5) }
-
-    /// The last grants that a failover may have to wait out, with the controller that left each. Their agent processes are not
-    /// connected, and so report no newer grant. Empty if a majority outside of the active region can vote without them.
-    func abandonedLastGrants(of state: ApplicationState) -> [(controller: ControllerID, grant: HandOver.Entry)] {
-        guard now.instant >= member.startedAt + Self.longestArrival else { return [] }
-        let voters = board.controllerSet.everyone.filter {
-            member.isThere($0) && board.places[$0]?.region != state.assignment.region
-        }
-        let abandoned = voters.flatMap { controller in
-            (board.handOvers[controller]?.entries ?? []).filter {
-                $0.application == state.plan.application && $0.epoch == state.assignment.epoch
-                    && agents[$0.guardian.agent]?.connectedProcess != $0.guardian
-            }.map { (controller: controller, grant: $0) }
-        }
-        let canVote = board.controllerSet.isMajority { voter in
-            voters.contains(voter) && !abandoned.contains { $0.controller == voter }
-        }
-        return canVote ? [] : abandoned
-    }
 
     /// Whether this process may end, as far as its guardians are concerned: each has sent a report since it was given its last
     /// grant, so that its connection was alive, or is not connected.

@@ -11,7 +11,7 @@ struct QuorumWatch: Sendable {
     fileprivate(set) var trouble: UndecidedView?
 
     /// Why the store has refused since, by its own words.
-    private var failure: String?
+    fileprivate var failure: String?
 
     mutating func noteAnswer(at instant: Instant) { (storeAnsweredAt, failure) = (instant, nil) }
 
@@ -24,20 +24,8 @@ struct QuorumWatch: Sendable {
     /// From then on the status names the silence, so that a console can ask the others in time. Nothing is decided by it.
     static let notice = Duration.seconds(2)
 
-    /// Why nothing can be decided at the moment; `nil` while something can, or it is too early to say.
-    fileprivate func reason(at now: Instant, startedAt: Instant) -> String? {
-        if silence(at: now, startedAt: startedAt) >= Self.patience { return storeIsSilent }
-        if let leaderlessSince, now - leaderlessSince >= Self.patience { return Self.nobodyLeads }
-        return nil
-    }
-
     /// For how long the store has not answered this process.
     func silence(at now: Instant, startedAt: Instant) -> Duration { now - (storeAnsweredAt ?? startedAt) }
-
-    fileprivate var storeIsSilent: String {
-        "the coordination store does not answer" + (failure.map { ": \($0)" } ?? "")
-    }
-    static let nobodyLeads = "no controller leads"
 }
 
 // The leader, as far as this process can know it (safety contract, 3.5).
@@ -48,7 +36,7 @@ extension Watch {
     mutating func watchQuorum() -> [Finding] {
         quorumWatch.leaderlessSince = board.leader == nil ? quorumWatch.leaderlessSince ?? now.instant : nil
         if !watchesQuorum { quorumWatch.trouble = nil }
-        switch (quorumWatch.trouble, quorumWatch.reason(at: now.instant, startedAt: member.startedAt)) {
+        switch (quorumWatch.trouble, lastingTrouble) {
         case (nil, let reason?) where watchesQuorum:
             quorumWatch.trouble = UndecidedView(since: now.wall + (.zero - QuorumWatch.patience), reason: reason)
             return [.quorumLost(reason)]
@@ -57,6 +45,22 @@ extension Watch {
             return [.quorumIsBack(after: trouble)]
         case (nil, _), (_?, _): return []
         }
+    }
+
+    /// Why nothing can be decided at the moment; `nil` while something can, or it is too early to say.
+    private var lastingTrouble: String? {
+        if silence(at: now) >= QuorumWatch.patience { return whyStoreIsSilent(at: now) }
+        guard let since = quorumWatch.leaderlessSince, now.instant - since >= QuorumWatch.patience else { return nil }
+        return "no controller leads"
+    }
+
+    /// The members that are missing say more than the errors of the last request.
+    private func whyStoreIsSilent(at now: Moment) -> String {
+        if let damage = health.probe?.damage { return damage }
+        let members = storeMembers(at: now)
+        let faults = members.faults.map(\.summary).joined(separator: "; ")
+        let cause = members.all.isEmpty || members.hasQuorum ? quorumWatch.failure : "etcd has no quorum (\(faults))"
+        return "the coordination store does not answer" + (cause.map { ": \($0)" } ?? "")
     }
 
     var quorumDues: [Instant] {
@@ -73,7 +77,7 @@ extension Watch {
         let answered = now.wall + (.zero - silence(at: now))
         return UndecidedView(
             since: answered,
-            reason: quorumWatch.storeIsSilent,
+            reason: whyStoreIsSilent(at: now),
             lastLeader: board.leader,
             lastLeaderHeardAt: board.leader.map { _ in answered }
         )
@@ -111,6 +115,16 @@ package enum CommonVerdict: Hashable, Sendable {
 }
 
 extension Board {
+    /// A controller with its region, for operators.
+    func title(of controller: ControllerID) -> String {
+        "\(controller)\(places[controller].map { " in \($0.region)" } ?? "")"
+    }
+
+    /// What to do where agents have no connection to a controller that is online.
+    func connecting(to controller: ControllerID) -> String {
+        "check that controllers in their agent.yaml names \(places[controller]?.address ?? controller.rawValue), and that their hosts reach it"
+    }
+
     /// Whether a majority of the configured controllers now holds one of the verdicts on a region.
     package func isAgreed(
         _ verdicts: [Verdict],

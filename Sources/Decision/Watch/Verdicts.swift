@@ -106,10 +106,11 @@ extension Watch {
     /// hears only agents of its own region, or none, has no verdicts (safety contract, 3.3). What the board does not
     /// show is published again: the store may not have taken it, or may have lost sight of this controller for a while.
     private mutating func publish(_ acknowledgements: [LinkAcknowledgement]) {
-        var publication = verdicts.published ?? Publication(number: 0, opinions: [])
+        var publication = verdicts.published ?? Publication(number: 0, opinions: [], instance: settings.instance)
         publication.opinions = isBlind(at: now.instant) ? [] : standingOpinions
         publication.withoutGrant = applicationsWithoutGrant(at: now.instant)
         publication.shortfalls = needs.shortfalls
+        publication.health = healthToPublish
         publication.acknowledgements = acknowledgements.isEmpty ? nil : acknowledgements
         let isShown = board.publications[settings.id] == publication
         let isAwaited = now.instant - verdicts.publishedAt < Self.boardIsLateBy
@@ -194,7 +195,11 @@ extension Watch {
     /// After how long the silence of an agent means something, by any plan.
     var silences: Set<Duration> {
         let detections = cluster.applications.values.map(\.plan.detection)
-        return Set(detections.flatMap { [$0.silenceAfter, $0.toleratedGuardianSilence] } + [Detection().silenceAfter])
+        return Set(
+            detections.flatMap { [$0.silenceAfter, $0.toleratedGuardianSilence] } + [
+                Detection().silenceAfter, unheardAfter,
+            ]
+        )
     }
 
     var shortestSilence: Duration { silences.min() ?? .zero }

@@ -17,6 +17,7 @@ struct Watch: Room {
         case leaseStoreAnswered(ApplicationID, LeaseKeeper.Event)
         case storeAnswered(ago: Duration)
         case storeFailed(String)
+        case storeProbed(StoreProbe)
         case stopOrdered
         case left(isStored: Bool)
         case forgotten
@@ -61,6 +62,7 @@ struct Watch: Room {
     var writtenDatabases = WrittenDatabases()
     var needs = Needs()
     var quorumWatch = QuorumWatch()
+    var health = OwnHealth()
 
     init(_ member: Member) {
         self.member = member
@@ -73,7 +75,9 @@ struct Watch: Room {
 
     mutating func handle(_ event: Event) -> [Finding] {
         switch event {
-        case .boardChanged(let board): learn(board)
+        case .boardChanged(let board):
+            learn(board)
+            health.note(board)
         case .electionWon(let term): beginLeading(term)
         case .leadershipLost(let cluster): stopLeading(with: cluster)
         case .followed(let records): follow(records)
@@ -87,6 +91,7 @@ struct Watch: Room {
         case .leaseStoreAnswered(let application, let answer): inform(keeperOf: application, answer)
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
+        case .storeProbed(let probe): health.note(probe)
         case .stopOrdered: beginToStop()
         case .left(let isStored): noteLeft(isStored: isStored)
         case .forgotten: noteForgotten()
@@ -109,11 +114,13 @@ struct Watch: Room {
 
     private mutating func review(publishing acknowledgements: [LinkAcknowledgement]) -> [Finding] {
         tryWhatFailoversNeed()
+        noteProgressOfJournal()
         judge(publishing: acknowledgements)
         for application in leases.keepers.keys { inform(keeperOf: application, .woken) }
         agreeOrNot()
         announceEndOfOldGrants()
         forgetWhatWasLeft()
+        forgetExpiredLastGrants()
         return watchQuorum()
     }
 
@@ -123,7 +130,7 @@ struct Watch: Room {
             board.controllerSet.outgoing != nil || board.applications.values.contains { $0.openProposal != nil }
         guard !isChanging, quorumWatch.trouble == nil, leases.handOver == .nothing else { return now.instant }
         let pulses = agents.dues(after: silences, from: now.instant, until: latestDue)
-        return first(of: pulses + verdictDues + quorumDues + needs.dues + leases.keepers.values.compactMap(\.grantsEnd))
+        return first(of: pulses + verdictDues + quorumDues + healthDues + needs.dues + leases.dues)
     }
 
     // MARK: The journal

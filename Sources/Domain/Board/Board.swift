@@ -93,6 +93,10 @@ package struct Publication: Hashable, Codable, Sendable {
     package var acknowledgements: [LinkAcknowledgement]?
     /// The journal's records that it can read (``JournalKinds``); `nil` from controllers before this key.
     package var journalKinds: Int?
+    /// Whether it could take part in a failover; `nil` from controllers before this key.
+    package var health: ControllerHealth?
+    /// Tells its data directory on its running host from every copy of it; `nil` where that is not known.
+    package var instance: String?
 
     package init(
         number: UInt64,
@@ -100,7 +104,9 @@ package struct Publication: Hashable, Codable, Sendable {
         withoutGrant: [ApplicationID]? = nil,
         shortfalls: [Shortfall]? = nil,
         acknowledgements: [LinkAcknowledgement]? = nil,
-        journalKinds: Int? = JournalKinds.newest
+        journalKinds: Int? = JournalKinds.newest,
+        health: ControllerHealth? = nil,
+        instance: String? = nil
     ) {
         self.number = number
         self.opinions = opinions
@@ -108,6 +114,8 @@ package struct Publication: Hashable, Codable, Sendable {
         self.shortfalls = shortfalls
         self.acknowledgements = acknowledgements
         self.journalKinds = journalKinds
+        self.health = health
+        self.instance = instance
     }
 }
 

@@ -106,10 +106,12 @@ extension CoordinationState {
         board.handOvers[process.controller] = handOver
     }
 
-    /// Forgets what was left when all of it has ended; a late order does not forget what was left since.
-    package mutating func forget(_ handOver: HandOver, by process: ControllerProcess) throws(BoardRefusal) {
+    /// Forgets what a controller has left when all of it has ended; a late order does not forget what was left since.
+    package mutating func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
+        throws(BoardRefusal)
+    {
         try requireCurrent(process)
-        if board.handOvers[process.controller] == handOver { board.handOvers[process.controller] = nil }
+        if board.handOvers[owner] == handOver { board.handOvers[owner] = nil }
     }
 
     /// Takes down that no grant of a controller under a set before this version is alive (rule 7). It stays true of all its

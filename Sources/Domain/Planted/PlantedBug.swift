@@ -26,6 +26,8 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case strangersAreNotWaitedFor
     /// Rule 6: what is left to guardians at a planned stop is given to them before it is stored.
     case handsOverBeforeItIsStored
+    /// Rule 6: the last grants of an offline controller are removed from the store before they have expired.
+    case lastGrantsAreForgottenEarly
     /// Rule 7: a controller records at once that its grants under the old set alone have ended.
     case oldGrantsEndAtOnce
     /// Rule 8: grants continue although a guardian knows a later epoch than the store.

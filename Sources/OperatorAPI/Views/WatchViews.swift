@@ -110,6 +110,36 @@ package struct ControllersView: Hashable, Codable, Sendable {
         }
     }
 
+    /// A voting member of etcd, as the controllers see it together.
+    package struct StoreMemberEntry: Hashable, Codable, Sendable {
+        package var id: String
+        package var name: String
+        package var url: String
+        /// `nil` if it cannot be told.
+        package var region: RegionID?
+        package var state: StoreMember.State
+        /// The online controllers that cannot use it although it works.
+        package var unreachedBy: [ControllerID]
+        /// The names of working members to which it has no connection.
+        package var disconnectedFrom: [String]
+        /// What is wrong with it, and the fix.
+        package var problem: String?
+
+        package init(
+            _ member: StoreMember,
+            region: RegionID?,
+            unreachedBy: [ControllerID],
+            disconnectedFrom: [String],
+            problem: String?
+        ) {
+            (id, name, url, state) = (member.id, member.name, member.url, member.state)
+            self.region = region
+            self.unreachedBy = unreachedBy
+            self.disconnectedFrom = disconnectedFrom
+            self.problem = problem
+        }
+    }
+
     /// The controller that answers, and its process.
     package var asked: ControllerID
     package var process: ProcessNumber
@@ -120,6 +150,8 @@ package struct ControllersView: Hashable, Codable, Sendable {
     package var position: JournalPosition
     package var setVersion: ControllerSetVersion
     package var controllers: [Entry]
+    /// `nil` without etcd, and from controllers before this key.
+    package var storeMembers: [StoreMemberEntry]?
 
     package init(
         asked: ControllerID,
@@ -129,7 +161,8 @@ package struct ControllersView: Hashable, Codable, Sendable {
         term: Term,
         position: JournalPosition,
         setVersion: ControllerSetVersion,
-        controllers: [Entry]
+        controllers: [Entry],
+        storeMembers: [StoreMemberEntry]? = nil
     ) {
         self.asked = asked
         self.process = process
@@ -139,5 +172,6 @@ package struct ControllersView: Hashable, Codable, Sendable {
         self.position = position
         self.setVersion = setVersion
         self.controllers = controllers
+        self.storeMembers = storeMembers
     }
 }

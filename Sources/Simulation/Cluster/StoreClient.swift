@@ -140,8 +140,8 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         try await ask { state, _ throws(BoardRefusal) in try state.leave(handOver, by: process) }
     }
 
-    func forget(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in try state.forget(handOver, by: process) }
+    func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess) async throws(PortError) {
+        try await ask { state, _ throws(BoardRefusal) in try state.forget(handOver, of: owner, by: process) }
     }
 
     func recordOldGrantsEnded(

@@ -151,6 +151,7 @@ extension Ordeal {
             move(in: .seconds(1), tries: 8)
             return .seconds(28)
         case .handsOverBeforeItIsStored: return stopUnheardByTheStore()
+        case .lastGrantsAreForgottenEarly: return stopFollowers()
         case .oldGrantsEndAtOnce: return changeControllers()
         case .laterEpochsAreIgnored: return putStoreBack()
         case .restoreAsksNobody:
@@ -259,6 +260,18 @@ extension Ordeal {
         after(.milliseconds(5600)) { self.silence(region, to: self.everywhere, for: .seconds(34)) }
         move(in: .seconds(5), tries: 14)
         return .seconds(70)
+    }
+
+    /// The followers leave long grants, which are a lease together, and come back when their guardians are not heard any more.
+    private func stopFollowers() -> Duration {
+        guard let leader = world.leader else { return .seconds(1) }
+        let region = source
+        for (index, follower) in world.controllers.filter({ $0.id != leader.id }).enumerated() {
+            after(.seconds(2 * index)) { self.strike(.controllerStopped(follower.id, away: .seconds(14))) }
+        }
+        after(.seconds(6)) { self.silence(region, to: self.everywhere, for: .seconds(50)) }
+        move(in: .seconds(7), tries: 20)
+        return .seconds(80)
     }
 
     /// The grants of the others have ended by the time at which the founder says the same.

@@ -67,6 +67,7 @@ extension Setting {
         case .handsOverBeforeItIsStored:
             detection.leaseHandOver = .seconds(40)
             (controllerRegions, fence) = (["x1"], .kernel)
+        case .lastGrantsAreForgottenEarly: (detection.leaseHandOver, fence) = (.seconds(40), .kernel)
         case .oldGrantsEndAtOnce:
             detection.lease.ttl = .seconds(12)
             (controllerRegions, spareRegions) = (["x1"], ["x2", "x3"])

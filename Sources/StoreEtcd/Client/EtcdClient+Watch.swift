@@ -34,7 +34,7 @@ extension EtcdClient {
             switch error {
             case .refused(let refusal): throw refusal
             case .leaseEnded, .tooLong: throw PortError(.unavailable, "the watch on etcd has ended: \(endpoint)")
-            case .tokenEnded(let words), .notDone(let words), .unanswered(let words):
+            case .tokenEnded(let words), .notDone(let words), .noLeader(let words), .unanswered(let words):
                 throw PortError(.unavailable, "the watch on etcd has ended: \(words)")
             }
         }

@@ -76,6 +76,8 @@ final class EtcdClient: Sendable {
         PortError(.rejected, "the certificate files for etcd cannot be used: \(error)")
     }
 
+    var trust: WebClient.Question.Trust { tls.map { .context($0.current) } ?? .file(nil) }
+
     /// A question to one member, with the headers that every request needs.
     func question(
         _ endpoint: String,
@@ -90,7 +92,7 @@ final class EtcdClient: Sendable {
             headers: [("content-type", "application/json"), ("grpc-metadata-hasleader", "true")]
                 + (token.map { [("authorization", $0)] } ?? []),
             body: body,
-            trust: tls.map { .context($0.current) } ?? .file(nil),
+            trust: trust,
             // Three round trips of 150 ms and some patience: a member in a dead region must not hold up the others.
             connectLimit: patience / 2,
             longestBody: Self.longestAnswer,
@@ -163,7 +165,7 @@ extension EtcdClient {
                 case .leaseEnded: throw mayBeDone ? Self.unknown(failures) : PortError(.unavailable, Self.leaseEnded)
                 case .tooLong: throw kind == .read ? PortError(.rejected, Self.tooLong) : Self.unknown([Self.tooLong])
                 case .tokenEnded(let words): failures.append("\(endpoint) does not take its own token: \(words)")
-                case .notDone(let words): failures.append(words)
+                case .notDone(let words), .noLeader(let words): failures.append(words)
                 case .unanswered(let words):
                     failures.append(words)
                     mayBeDone = mayBeDone || kind != .read
@@ -180,6 +182,10 @@ extension EtcdClient {
     private static func line(_ failures: [String]) -> String { failures.joined(separator: "; ") }
 
     static let noQuorum = "etcd has no quorum, or cannot be reached"
+
+    /// What to do about an etcd that has lost writes (safety contract, 3.1 rule 8).
+    static let cureForSetBack =
+        "stop every controller, save the newest journal with holdfast journal export, start an empty etcd, and run holdfast restore"
 
     /// The message of the error for an answer that is too long.
     static let tooLong = "an answer of etcd is longer than \(longestAnswer >> 20) MiB"
@@ -203,15 +209,26 @@ extension EtcdClient {
         _ token: String?,
         patience: Duration? = nil
     ) async throws(EtcdFailure) -> Answer {
+        let answer = try await send(
+            question(endpoint, path, bytes, token),
+            to: endpoint,
+            within: patience ?? self.patience
+        )
+        return try read(answer.body, status: answer.status ?? 0, from: endpoint)
+    }
+
+    func send(_ question: WebClient.Question, to endpoint: String, within limit: Duration) async throws(EtcdFailure)
+        -> WebAnswer
+    {
         let answer: WebAnswer
         do throws(WebFailure) {
-            answer = try await web.ask(question(endpoint, path, bytes, token), within: patience ?? self.patience)
+            answer = try await web.ask(question, within: limit)
         } catch {
             let words = "\(endpoint): \(error.message)"
             throw error.mayHaveArrived ? .unanswered(words) : .notDone(words)
         }
         guard !answer.isCut else { throw .tooLong }
-        return try read(answer.body, status: answer.status ?? 0, from: endpoint)
+        return answer
     }
 
     func read<Answer: EtcdAnswer>(
@@ -241,7 +258,8 @@ extension EtcdClient {
         guard first != cluster else { return nil }
         return PortError(
             .rejected,
-            "\(endpoint) belongs to another cluster of etcd than the other endpoints: name members of one cluster only"
+            "\(endpoint) belongs to another cluster of etcd than the one that answered first: name members of one cluster only. "
+                + "If etcd was restored from a snapshot, it is older than the controllers: \(Self.cureForSetBack)"
         )
     }
 }
@@ -365,7 +383,7 @@ extension EtcdClient {
                 throw .refused(
                     PortError(refusal.code, "\(refusal.message); check etcd.user and etcd.password_file")
                 )
-            case .tokenEnded, .leaseEnded, .tooLong: throw error
+            case .noLeader, .tokenEnded, .leaseEnded, .tooLong: throw error
             }
         }
     }

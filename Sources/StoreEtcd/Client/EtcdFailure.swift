@@ -6,6 +6,8 @@ enum EtcdFailure: Error, Sendable {
     /// It certainly did nothing: there was no connection, or this member refused before it proposed anything. Another member
     /// may be asked.
     case notDone(String)
+    /// The same, of a member that answers but is in no quorum.
+    case noLeader(String)
     /// It was sent, and its result is unknown.
     case unanswered(String)
     /// The token of authentication is not, or no longer, good. A new one may be asked for.
@@ -36,7 +38,8 @@ extension EtcdFailure {
         }
         let words = Self.line(answer.message ?? answer.error ?? "status \(code)")
         switch (code, words) {
-        case (_, "etcdserver: no leader"), (_, "etcdserver: not capable"), (_, "etcdserver: too many requests"):
+        case (_, "etcdserver: no leader"): self = .noLeader("\(endpoint) says: \(words)")
+        case (_, "etcdserver: not capable"), (_, "etcdserver: too many requests"):
             self = .notDone("\(endpoint) says: \(words)")
         case (16, _), (_, "etcdserver: invalid auth token"), (_, "etcdserver: revision of auth store is old"):
             self = .tokenEnded(words)

@@ -39,11 +39,13 @@ extension EtcdAnswer {
 /// The member that answers, and the revision of the whole store.
 struct ResponseHeader: Codable, Sendable {
     var clusterID: WireNumber?
+    var memberID: WireNumber?
     var revision: WireNumber?
 
     private enum CodingKeys: String, CodingKey {
         case revision
         case clusterID = "cluster_id"
+        case memberID = "member_id"
     }
 }
 

@@ -105,8 +105,11 @@ extension StateWrite {
         StateWrite<Void>(.leave) { state throws(BoardRefusal) in .init(answer: try state.leave(handOver, by: process)) }
     }
 
-    package static func forget(_ handOver: HandOver, by process: ControllerProcess) -> StateWrite<Void> {
-        StateWrite<Void>(.leave) { state throws(BoardRefusal) in .init(answer: try state.forget(handOver, by: process))
+    package static func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
+        -> StateWrite<Void>
+    {
+        StateWrite<Void>(.leave) { state throws(BoardRefusal) in
+            .init(answer: try state.forget(handOver, of: owner, by: process))
         }
     }
 

@@ -64,7 +64,8 @@ extension EtcdCoordinationStore {
             } catch {
                 guard error.code != .damaged, !Task.isCancelled else { throw error }
                 logger.warning("watching etcd again", metadata: ["reason": "\(error)"])
-                try await time.sleep(until: time.now.instant + Self.pause)
+                let isLost = warm.withLock { $0.damage != nil }
+                try await time.sleep(until: time.now.instant + (isLost ? Self.betweenReturns : Self.pause))
             }
         }
     }

@@ -30,6 +30,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
         /// Whether the cluster was found, or made: until then nothing is known.
         var isOpen = false
         var upkeep: StoreUpkeep?
+        var probe: StoreProbe?
         /// It is logged already that etcd refuses to be compacted.
         var isRefusalLogged = false
     }
@@ -43,6 +44,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
     let feed: BoardFeed
     let warm: Mutex<Warm>
     let controller: ControllerID
+    private let instance: String?
     let journal: FollowedJournal
     private let initialControllers: [ControllerID]
 
@@ -61,6 +63,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
     ///   - settings: how etcd is reached.
     ///   - cluster: the name below which everything is kept.
     ///   - controller: this controller.
+    ///   - instance: its ``Publication/instance``, by which a clone is refused.
     ///   - copy: its own copy of the journal, which it follows.
     ///   - initialControllers: the controllers of a new cluster; ignored if the cluster exists.
     ///   - leaderSilence: the silence of a leader after which another takes over.
@@ -72,6 +75,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
         _ settings: EtcdSettings,
         cluster: String,
         controller: ControllerID,
+        instance: String? = nil,
         copy: any JournalCopy,
         initialControllers: [ControllerID],
         leaderSilence: Duration = defaultLeaderSilence,
@@ -83,6 +87,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
         keys = KeySpace(cluster: cluster)
         journal = FollowedJournal(remote: EtcdJournal(client: client, keys: keys), copy: copy)
         self.controller = controller
+        self.instance = instance
         self.initialControllers = initialControllers
         self.time = time
         self.logger = logger
@@ -210,7 +215,7 @@ extension EtcdCoordinationStore {
         var request = transaction.request
         if readsBack { request.success += StateTransaction.reads(keys) }
         let (response, isDoubtful) = try await client.transact(request, .write)
-        let revision = try revision(of: response, since: image.complete)
+        let revision = try revision(of: response, since: image)
         guard response.succeeded == true else {
             let fresh = try take(stateIn: response, at: revision)
             guard isDoubtful, let last = transaction.entries.last else { return .lost(fresh, mayBeDone: isDoubtful) }
@@ -243,21 +248,33 @@ extension EtcdCoordinationStore {
 
     /// The state as it is now, regardless of the known one.
     func readState() async throws(PortError) -> StateImage {
-        let known = try known().complete
+        let known = try known()
         let (response, _) = try await client.transact(TransactionRequest(success: StateTransaction.reads(keys)), .read)
         return try take(stateIn: response, at: try revision(of: response, since: known))
     }
 
-    /// Linearisable answers of one cluster never go back, unless its data did (safety contract, 3.1 rule 8).
-    private func revision(of response: TransactionResponse, since known: Int64) throws(PortError) -> Int64 {
-        let revision = response.header?.revision?.value ?? 0
-        guard revision < known else { return revision }
-        let damage = PortError(
-            .damaged,
-            "etcd went back from revision \(known) to \(revision): an older backup was restored. Run holdfast restore"
+    private func revision(of response: TransactionResponse, since known: StateImage) throws(PortError) -> Int64 {
+        let journalEnd = response.stateValues(keys).first { $0.0 == .journalEnd }?.2
+        try requireNoSetBack(from: known, to: response.header, journalEnd: journalEnd)
+        return response.header?.revision?.value ?? 0
+    }
+
+    /// Linearisable answers of one cluster never go back, unless its data did (safety contract, 3.1 rule 8). From then on this store is
+    /// unavailable for good, but not damaged: the controller runs on, so that leases are renewed and operators are paged.
+    ///
+    /// - Parameters:
+    ///   - known: what was known before the request was sent.
+    ///   - header: that of the answer.
+    ///   - journalEnd: the revision of the journal's end, if the answer has it. A restore may raise etcd's own revision, but not that.
+    /// - Throws: ``PortError`` `.unavailable`.
+    func requireNoSetBack(from known: StateImage, to header: ResponseHeader?, journalEnd: Int64?) throws(PortError) {
+        let hasLostRecords = journalEnd.map { $0 < known.revision(of: .journalEnd) } ?? false
+        guard hasLostRecords || header?.revision?.value ?? 0 < known.complete else { return }
+        let setBack = PortError(
+            .unavailable,
+            "etcd is older than what the controllers know, as after a restore of its own snapshot: \(EtcdClient.cureForSetBack)"
         )
-        try update { _ throws(PortError) in throw damage }
-        throw damage
+        try update { _ throws(PortError) in throw setBack }
     }
 
     /// Takes in the state that an answer brings, and returns it alone: what is known besides may be of other revisions.
@@ -284,6 +301,7 @@ extension EtcdCoordinationStore {
     func update(_ change: (inout StateImage) throws(PortError) -> Void) throws(PortError) {
         let now = time.now.instant
         let damage: PortError? = warm.withLock { warm in
+            if let damage = warm.damage { return damage }
             do throws(PortError) {
                 try change(&warm.image)
                 warm.sign.look(at: warm.image, now)
@@ -304,6 +322,7 @@ extension EtcdCoordinationStore {
         at place: ControllerPlace
     ) async throws(PortError) -> Registration {
         try await open()
+        try await refuseClone(of: controller)
         let done = try await perform(.register(controller, at: place), readsBack: true)
         guard let state = done.state else { throw PortError(.outcomeUnknown, "etcd did not show what it stored") }
         warm.withLock { $0.process = done.answer }
@@ -314,7 +333,30 @@ extension EtcdCoordinationStore {
         )
     }
 
+    /// Two hosts with one controller's files would replace each other's process for ever. The one that is online stays; the session of
+    /// one that has ended, on another host or before a reboot, expires within seconds.
+    private func refuseClone(of controller: ControllerID) async throws(PortError) {
+        guard let instance else { return }
+        let end = time.now.instant + .seconds(EtcdSession.seconds * 3)
+        while true {
+            let board = try await readState().state.board
+            guard let online = board.publications[controller]?.instance, online != instance else { return }
+            guard time.now.instant < end else {
+                let place = board.places[controller]?.address.map { " at \($0)" } ?? ""
+                throw PortError(
+                    .rejected,
+                    "two hosts work as controller \(controller), and the other one\(place) is online: stop and disable holdfast-controller "
+                        + "on the copy, or give the copy a name and a certificate of its own"
+                )
+            }
+            do { try await time.sleep(until: time.now.instant + .milliseconds(250)) } catch {
+                throw PortError(.unavailable, "the store is stopping")
+            }
+        }
+    }
+
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
+        _ = try known()
         let (image, sign) = warm.withLock { ($0.image, $0.sign) }
         guard isAnotherLeading(process, image.state) else { return try await perform(.campaign(process)).answer }
         if sign.seen.duration(to: time.now.instant) >= leaderSilence { return try await takeOver(process, on: image) }
@@ -354,8 +396,10 @@ extension EtcdCoordinationStore {
         _ = try await perform(.leave(handOver, by: process))
     }
 
-    package func forget(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        _ = try await perform(.forget(handOver, by: process))
+    package func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
+        async throws(PortError)
+    {
+        _ = try await perform(.forget(handOver, of: owner, by: process))
     }
 
     package func recordOldGrantsEnded(

@@ -148,7 +148,8 @@ struct FollowedJournal: Sendable {
             throw PortError(
                 .damaged,
                 "the copy of the journal in \(copy.place) ends with record \(copied.position), and etcd with record "
-                    + "\(end.position) of another chain: etcd was set back to an older state, or the copy belongs to another cluster"
+                    + "\(end.position) of another chain: etcd was set back to an older state, or the copy belongs to another cluster. "
+                    + "If etcd was set back: \(EtcdClient.cureForSetBack)"
             )
         }
     }

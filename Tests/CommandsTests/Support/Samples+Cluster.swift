@@ -18,6 +18,29 @@ extension Samples {
             .init(id: "c3", role: .member, isThere: false, votes: [], hasEndedOldGrants: false),
             .init(id: "c4", role: .joining, isThere: true, votes: [], hasEndedOldGrants: nil),
             .init(id: "c5", role: .outside, isThere: true, votes: [], hasEndedOldGrants: nil),
+        ],
+        storeMembers: [
+            .init(
+                StoreMember(id: "8e9e05c52164694d", name: "c1", url: "https://10.1.0.6:7424", state: .healthy),
+                region: "us-east-1",
+                unreachedBy: ["c2"],
+                disconnectedFrom: [],
+                problem: nil
+            ),
+            .init(
+                StoreMember(id: "91bc3c398fb3c146", name: "c2", url: "https://10.2.0.6:7424", state: .healthy),
+                region: nil,
+                unreachedBy: [],
+                disconnectedFrom: [],
+                problem: nil
+            ),
+            .init(
+                StoreMember(id: "fd422379fda50e48", name: "c3", url: "https://10.3.0.5:7424", state: .unreachable),
+                region: "eu-west-1",
+                unreachedBy: [],
+                disconnectedFrom: [],
+                problem: "etcd member c3 in eu-west-1 does not answer: on its host, run systemctl start holdfast-etcd"
+            ),
         ]
     )
 

@@ -74,8 +74,8 @@ final class ShapedStore: CoordinationStore {
         try await behind.leave(handOver, by: process)
     }
 
-    func forget(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        try await behind.forget(handOver, by: process)
+    func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess) async throws(PortError) {
+        try await behind.forget(handOver, of: owner, by: process)
     }
 
     func recordOldGrantsEnded(

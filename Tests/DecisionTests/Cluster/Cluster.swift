@@ -19,6 +19,9 @@ final class Cluster {
     private(set) var journal: [JournalRecord] = []
     private var process: ControllerProcess
     var isControllerUp = true
+    /// Whether the store confirms the leadership, and takes publications.
+    var isStoreAnswering = true
+    var peers: [ControllerID: Peer] = [:] { didSet { changeBoard { _ in } } }
     /// Grows with every start of the controller: what an earlier process still had under way is void.
     private var life = 0
 
@@ -134,7 +137,7 @@ final class Cluster {
     private func beat() {
         for agent in agents.values.sorted(by: { $0.id < $1.id }) where agent.isUp { tell(agent, .ticked) }
         if isControllerUp {
-            handle(.storeAnswered(ago: .zero))
+            if isStoreAnswering { handle(.storeAnswered(ago: .zero)) }
             handle(.ticked)
         }
         after(.milliseconds(100)) { self.beat() }
@@ -171,6 +174,30 @@ final class Cluster {
         handle(.electionWon(term))
     }
 
+    /// Makes them controllers with a vote.
+    func addPeers(_ places: [ControllerID: ControllerPlace], beside region: RegionID) {
+        store.board.controllerSet = ControllerSetDescription(version: 2, members: (places.keys + ["c1"]).sorted())
+        store.board.places = places.merging(["c1": ControllerPlace(region: region)]) { $1 }
+        peers = places.mapValues { _ in Peer() }
+    }
+
+    func changeBoard(_ change: (inout Board) -> Void) {
+        change(&store.board)
+        publishForPeers()
+        handle(.boardChanged(store.board))
+    }
+
+    private func publishForPeers() {
+        for (id, peer) in peers {
+            var publication = peer.isOnline ? store.board.publications["c1"] : nil
+            if var health = publication?.health {
+                peer.change(&health)
+                publication?.health = health
+            }
+            store.board.publications[id] = publication
+        }
+    }
+
     func killController() {
         isControllerUp = false
         life += 1
@@ -188,7 +215,7 @@ final class Cluster {
         killController()
         crashAfterCommit = nil
         isControllerUp = true
-        process = store.register("c1", at: .somewhere)
+        process = store.register("c1", at: store.board.places["c1"] ?? .somewhere)
         controller = Self.machine(store: store, process: process, journal: journal, at: now)
         sleepless = controller
         startController()
@@ -244,11 +271,17 @@ final class Cluster {
                 guard let agent = self.agents[id], agent.isUp, agent.isConnected, !self.cutOff.contains(agent.region)
                 else { return }
                 self.tell(agent, .received("c1", message))
+                guard case .ack = message else { return }
+                for peer in self.peers.filter(\.value.grants).keys.sorted() {
+                    self.tell(agent, .received(peer, message))
+                }
             }
         case .answer(_, let answer): answers.append(answer)
         case .lease(let application, let order): later { self.carryOut(order, for: application) }
         case .publish(let publication):
+            guard isStoreAnswering else { return }
             try? store.publish(publication, by: process)
+            publishForPeers()
             later { self.handle(.boardChanged(self.store.board)) }
         case .recordOldGrantsEnded(let version):
             try? store.recordOldGrantsEnded(by: process, before: version)
@@ -256,9 +289,9 @@ final class Cluster {
         case .leave(let handOver):
             try? store.leave(handOver, by: process)
             later { self.handle(.left(isStored: true)) }
-        case .forget(let handOver):
-            try? store.forget(handOver, by: process)
-            later { self.handle(.forgotten) }
+        case .forget(let handOver, let owner):
+            try? store.forget(handOver, of: owner, by: process)
+            if owner == controllerID { later { self.handle(.forgotten) } }
             later { self.handle(.boardChanged(self.store.board)) }
         case .perform(let order): later(.milliseconds(100)) { self.perform(order) }
         case .inspect(let order): later(.milliseconds(100)) { self.inspect(order) }

@@ -61,6 +61,19 @@ import Testing
         #expect(Self.titles(cluster, .note, "certificates end").count == 1, "once")
     }
 
+    @Test func certificateThatEndsWithinAWeekIsPagedUntilItIsRenewed() throws {
+        let cluster = Cluster.healthy()
+        let end = cluster.wall + .seconds(7 * 86_400 + 300)
+        for pages in [0, 1] {
+            cluster.handle(.certificateShown(.agent(region: "a", id: "a1"), .endsSoon(end)))
+            cluster.run(for: .seconds(pages == 0 ? 200 : 600))
+            #expect(Self.titles(cluster, .page, "the expiring certificate of agent a1").count == pages)
+        }
+        #expect(cluster.pages.last?.details.first?.contains("holdfast pki issue agent a a1 --renew") == true)
+        cluster.run(for: .seconds(130))
+        #expect(cluster.pages.last?.severity == .resolved)
+    }
+
     @Test func newChannelHearsOfWhatIsOpenAndTheOthersNotAgain() throws {
         let cluster = Cluster.healthy()
         cluster.introduce("b1") { $0.shortages = [Shortage("the disk of /srv", "nothing is left")] }

@@ -14,6 +14,7 @@ struct LeaderBench {
     private(set) var cries: [Notification] = []
     /// The versions of the controller set before which nothing is granted any more, as the store was told.
     private(set) var endsTold: [ControllerSetVersion] = []
+    private(set) var published: Publication?
     private var answers: [OperatorAnswer] = []
     private var reports: UInt64 = 1
 
@@ -52,6 +53,7 @@ struct LeaderBench {
             if case .notifyWithoutQuorum(let pending) = effect { cries.append(pending.notification) }
             if case .notify(let pending) = effect { pages.append(pending.notification) }
             if case .recordOldGrantsEnded(let version) = effect { endsTold.append(version) }
+            if case .publish(let publication) = effect { published = publication }
             if case .answer(_, let answer) = effect { answers.append(answer) }
             if case .tryChannel(let application, let channel) = effect {
                 handle(.channelTried(application, channel, failure: nil))
@@ -105,6 +107,12 @@ struct LeaderBench {
     mutating func change(to set: ControllerSetDescription, ended: Set<ControllerID>) {
         board.controllerSet = set
         board.oldGrantsEnded = ended
+        handle(.boardChanged(board))
+    }
+
+    /// The store has records up to here.
+    mutating func showJournal(upTo position: JournalPosition) {
+        board.position = position
         handle(.boardChanged(board))
     }
 

@@ -60,26 +60,10 @@ struct RollingRestartTests {
         #expect(cluster.run(atMost: .seconds(60)) { cluster.dnsRegion == "b" } != nil)
     }
 
-    @Test func anAgentThatIsNotBackCountsOnlyWhenItHasHadTheTimeToConnect() throws {
-        let cluster = Cluster.healthy()
-        cluster.stopController()
-        cluster.kill(agent: "a1")
-        cluster.restartController()
-        cluster.run(for: .seconds(5))
-        #expect(try notes(of: cluster).isEmpty)
-        cluster.run(for: .seconds(10))
-        #expect(try notes(of: cluster).count == 1)
-    }
-
     private struct Missing: Error {}
 
-    private func notes(of cluster: Cluster) throws -> [String] {
-        guard case .readiness(let views)? = cluster.ask(.ready)?.body else { throw Missing() }
-        return views.flatMap { $0.notes ?? [] }.filter { $0.hasPrefix("a failover may wait") }
-    }
-
     @Test(arguments: [false, true])
-    func readySaysForAsLongAsAFailoverWouldWaitForALastGrant(isAgentRestarted: Bool) throws {
+    func readySaysNoForAsLongAsAFailoverWouldWaitForALastGrant(isAgentRestarted: Bool) throws {
         let cluster = Cluster.healthy()
         cluster.stopController()
         if isAgentRestarted {
@@ -88,10 +72,12 @@ struct RollingRestartTests {
         }
         cluster.restartController()
         cluster.run(for: .seconds(12))
-        #expect(try notes(of: cluster).count == (isAgentRestarted ? 1 : 0))
+        #expect(try cluster.readiness().isReady != isAgentRestarted)
         cluster.run(for: .seconds(278))
-        #expect(try notes(of: cluster).count { $0.contains("5m") && $0.contains("a1") } == (isAgentRestarted ? 1 : 0))
-        #expect(cluster.run(atMost: .seconds(40)) { (try? notes(of: cluster)) == [] } != nil)
+        let waits = try cluster.obstacles().filter { $0.hasPrefix("a failover may wait up to 5m") && $0.contains("a1") }
+        #expect(waits.count == (isAgentRestarted ? 1 : 0))
+        #expect(cluster.run(atMost: .seconds(40)) { (try? cluster.readiness().isReady) == true } != nil)
+        #expect(cluster.pages.isEmpty, "it ends by itself")
         cluster.kill("a")
         #expect(cluster.run(atMost: .seconds(60)) { cluster.dnsRegion == "b" } != nil)
     }

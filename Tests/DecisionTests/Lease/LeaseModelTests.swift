@@ -1,3 +1,4 @@
+import Domain
 import Testing
 
 /// Safety contract, 3.1 as a whole: the real guardians and lease keepers in a world with every fault that the contract
@@ -18,6 +19,21 @@ struct LeaseModelTests {
         expectThatMuchHappened(total)
     }
 
+    /// Rule 6: controllers stop by plan too, and others remove their last grants from the store when those have expired.
+    @Test func lastGrantsThatOthersHaveTimedLetNoTwoRegionsWrite() {
+        let handOver = LeaseTerms(ttl: .seconds(12), fenceTimeout: .seconds(3))
+        var total = LeaseStatistics()
+        for seed in 0..<40 as Range<UInt64> {
+            let world = LeaseWorld(seed: seed, handOver: handOver)
+            world.run()
+            total = total + world.statistics
+            if let violation = world.violation {
+                Issue.record("seed \(seed): \(violation)\n\(Self.trace(of: seed, handOver: handOver))")
+            }
+        }
+        #expect(total.lastGrants > 40 && total.expiredHandOvers > 20 && total.commits > 40, "\(total)")
+    }
+
     /// A world in which nothing happens is safe, and proves nothing.
     private func expectThatMuchHappened(_ total: LeaseStatistics) {
         #expect(total.commits > 300)
@@ -36,8 +52,8 @@ struct LeaseModelTests {
     }
 
     /// The end of what happened under a seed, for people.
-    private static func trace(of seed: UInt64) -> String {
-        let world = LeaseWorld(seed: seed, isTracing: true)
+    private static func trace(of seed: UInt64, handOver: LeaseTerms? = nil) -> String {
+        let world = LeaseWorld(seed: seed, handOver: handOver, isTracing: true)
         world.run()
         return world.trace.suffix(60).joined(separator: "\n")
     }

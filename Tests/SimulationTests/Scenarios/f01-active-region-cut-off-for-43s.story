@@ -1,5 +1,5 @@
   10.00  WORLD        cut a from everything
-  11.50  controller2  leads, term 2
+  11.51  controller2  leads, term 2
   14.13  a2           fences app1 in a
   14.32  a1           fences app1 in a
   16.62  controller2  a is failed for app1
@@ -10,24 +10,24 @@
                        - c votes down: 2 of 2 agents see it down
   16.62  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   16.62  controller2  votes for proposal 1 of app1
-  16.62  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+  16.62  controller3  votes for proposal 1 of app1
+  16.63  people       are paged: Customers cannot use app1: active region a is failed
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
-  16.62  controller3  votes for proposal 1 of app1
   16.63  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
   16.63  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   16.63  controller2  app1-1: deploy begins, try 1 on b1
-  16.64  b1           runs deploy for app1-1
+  16.63  b1           runs deploy for app1-1
   16.64  b1           lets app1 be written in b
   16.64  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
-  16.94  b1           has done deploy for app1-1
+  16.93  b1           has done deploy for app1-1
   16.94  controller2  app1-1: deploy succeeded
   16.94  controller2  app1-1: activate begins, try 1
   16.94  controller2  app1 activated under epoch 2
   16.94  controller2  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   16.94  controller2  app1-1: dns begins, try 1
-  16.96  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  16.95  controller2  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   17.07  controller2  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   17.07  controller2  app1-1: smoke begins, try 1
   17.08  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
@@ -41,14 +41,14 @@
   53.00  WORLD        heal a
   53.01  people       are paged: Customers may be without app1: no decisions possible
                        - holdfast status
-  53.12  controller2  a is unreachable for app1
+  53.11  controller2  a is unreachable for app1
                        - 1 of 2 agents report
                        - agent a2 not heard for 43s978ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   54.22  people       are told: resolved: losing one more controller fences b
   55.51  people       are told: resolved: no decisions possible
-  64.11  controller2  a is healthy for app1
+  64.12  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up

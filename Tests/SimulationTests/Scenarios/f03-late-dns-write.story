@@ -37,7 +37,7 @@
   30.70  controller2  votes for proposal 2 of app1
   30.70  controller3  votes for proposal 2 of app1
   30.70  controller1  votes for proposal 2 of app1
-  30.71  controller1  epoch 3: app1 is active in a, by the votes of controller2, controller3
+  30.71  controller1  epoch 3: app1 is active in a, by the votes of controller1, controller2, controller3
   30.71  controller1  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
   30.71  controller1  app1-2: deploy begins, try 1 on a1
   30.71  a1           runs deploy for app1-2
@@ -48,11 +48,11 @@
   30.74  controller1  app1 activated under epoch 3
   30.74  controller1  app1-2: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
   30.74  controller1  app1-2: dns begins, try 1
-  30.75  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 3
+  30.76  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 3
   31.08  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
   31.08  controller1  app1-2: smoke begins, try 1
-  31.09  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
-  31.09  controller1  app1-2 ended, succeeded: every step is done
+  31.10  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
+  31.10  controller1  app1-2 ended, succeeded: every step is done
   31.10  people       are told: app1 runs in a (app1-2, succeeded)
   31.14  a2           lets app1 be written in a
   32.30  customers    write app1 in a again, after 2s without

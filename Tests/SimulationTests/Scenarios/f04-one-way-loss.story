@@ -1,5 +1,5 @@
   10.00  WORLD        cut a to b store for 40s
-  11.51  controller2  leads, term 2
+  11.50  controller2  leads, term 2
   18.51  controller2  a is unknown for app1
                        - the controllers do not agree
                        - controller controller1 says nothing

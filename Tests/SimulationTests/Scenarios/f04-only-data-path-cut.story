@@ -10,9 +10,9 @@
                        - holdfast explain a
   17.13  a2           fences app1 in a
   17.33  a1           fences app1 in a
-  17.34  controller1  votes for proposal 1 of app1
   17.34  controller2  votes for proposal 1 of app1
   17.34  controller3  votes for proposal 1 of app1
+  17.34  controller1  votes for proposal 1 of app1
   17.34  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2, controller3
   17.34  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   17.34  controller1  app1-1: deploy begins, try 1 on b1
@@ -26,20 +26,20 @@
   17.66  controller1  app1 activated under epoch 2
   17.66  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   17.66  controller1  app1-1: dns begins, try 1
-  17.68  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
-  17.80  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
-  17.80  controller1  app1-1: smoke begins, try 1
+  17.67  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  17.79  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
+  17.79  controller1  app1-1: smoke begins, try 1
   17.80  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   17.80  controller1  app1-1 ended, succeeded: every step is done
   17.81  people       are told: app1 runs in b (app1-1, succeeded)
   20.30  customers    1 acknowledged writes of 0s of app1 are not in b
   20.30  customers    write app1 in b again, after 10s500ms without
   40.00  WORLD        over: cut a from b c customers for 30s
-  51.42  controller1  a is healthy for app1
+  51.41  controller1  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
-  51.43  people       are told: resolved: app1: active region a is unreachable
+  51.42  people       are told: resolved: app1: active region a is unreachable
 
 held    expect "a is unreachable for app1" between 13s and 20s
 held    expect app1 moves to b between 13s and 22s

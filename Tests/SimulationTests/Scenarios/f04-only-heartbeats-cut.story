@@ -1,7 +1,7 @@
   10.00  WORLD        cut a from h1 h2 h3 for 30s
   14.13  a2           fences app1 in a
   14.33  a1           fences app1 in a
-  14.42  controller1  a is isolated for app1
+  14.41  controller1  a is isolated for app1
                        - 0 of 2 agents report
                        - agent a1 not heard for 5s74ms
                        - agent a2 not heard for 5s274ms
@@ -18,7 +18,7 @@
   40.20  a1           lets app1 be written in a
   40.30  customers    write app1 in a again, after 26s without
   40.40  a2           lets app1 be written in a
-  50.32  controller1  a is healthy for app1
+  50.31  controller1  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up

@@ -3,7 +3,7 @@
   10.00  WORLD        cut h3 from a b c for 40s
   14.13  a2           fences app1 in a
   14.33  a1           fences app1 in a
-  20.11  people       are paged: Customers may be without app1: no verdicts: the controllers hear too few agents
+  20.12  people       are paged: Customers may be without app1: no verdicts: the controllers hear too few agents
                        - holdfast agents
   50.00  WORLD        over: cut h1 from a b c for 40s
   50.00  WORLD        over: cut h2 from a b c for 40s

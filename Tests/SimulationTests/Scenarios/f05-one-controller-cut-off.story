@@ -1,5 +1,5 @@
   10.00  WORLD        cut h1 from everything for 30s
-  11.50  controller2  leads, term 2
+  11.51  controller2  leads, term 2
   29.22  people       are paged: Customers can use app1: losing one more controller fences a
                        - holdfast agents
   40.00  WORLD        over: cut h1 from everything for 30s

@@ -7,13 +7,13 @@
   40.00  a1           fences app1 in a
   40.00  a2           is gone
   40.00  a2           fences app1 in a
-  45.41  controller1  a is failed for app1
+  45.42  controller1  a is failed for app1
                        - 0 of 2 agents report
                        - agent a1 not heard for 6s77ms
                        - agent a2 not heard for 6s273ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  45.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
+  45.42  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   45.42  people       are paged: Customers cannot use app1: active region a is failed
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
                        - to see the evidence about a:
@@ -21,9 +21,9 @@
   46.51  controller1  votes for proposal 1 of app1
   46.51  controller3  votes for proposal 1 of app1
   46.51  controller2  votes for proposal 1 of app1
-  46.52  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
-  46.52  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  46.52  controller1  app1-1: deploy begins, try 1 on b1
+  46.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
+  46.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  46.51  controller1  app1-1: deploy begins, try 1 on b1
   46.52  b1           runs deploy for app1-1
   46.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
   46.53  b1           lets app1 be written in b

@@ -11,25 +11,25 @@
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
-  11.51  controller2  votes for proposal 1 of app1
   11.51  controller3  votes for proposal 1 of app1
-  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.51  controller2  votes for proposal 1 of app1
+  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
   11.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   11.51  controller1  app1-1: deploy begins, try 1 on b1
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
   11.52  b1           runs deploy for app1-1
-  11.53  b1           lets app1 be written in b
+  11.52  b1           lets app1 be written in b
   11.82  b1           has done deploy for app1-1
-  11.83  controller1  app1-1: deploy succeeded
-  11.83  controller1  app1-1: activate begins, try 1
-  11.83  controller1  app1 activated under epoch 2
-  11.83  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  11.83  controller1  app1-1: dns begins, try 1
-  11.84  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  11.82  controller1  app1-1: deploy succeeded
+  11.82  controller1  app1-1: activate begins, try 1
+  11.82  controller1  app1 activated under epoch 2
+  11.82  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  11.82  controller1  app1-1: dns begins, try 1
+  11.83  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   11.96  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   11.96  controller1  app1-1: smoke begins, try 1
   11.97  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
@@ -67,7 +67,7 @@
                        - agent b2 not heard for 5s936ms
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  50.32  controller1  failover of app1 to a held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.638Z; the next may begin at 2023-11-14T23:00:14.638Z; to fail over sooner: holdfast failover app1 --reason …
+  50.32  controller1  failover of app1 to a held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.636Z; the next may begin at 2023-11-14T23:00:14.636Z; to fail over sooner: holdfast failover app1 --reason …
   50.32  people       are paged: Customers cannot use app1: active region b is failed; failover held
                        - waits for: the hold to end, or your decision
                        - either: repair b, or wait for it: nothing is lost, and the trouble lasts until then
@@ -79,9 +79,9 @@
   70.00  controller1  proposal 2: app1 from b to a, failover by ada: as ordered
   70.00  controller3  votes for proposal 2 of app1
   70.00  ada          is told: moving app1 to a
-  70.00  controller2  votes for proposal 2 of app1
   70.00  controller1  votes for proposal 2 of app1
-  70.01  controller1  epoch 3: app1 is active in a, by the votes of controller2, controller3
+  70.00  controller2  votes for proposal 2 of app1
+  70.01  controller1  epoch 3: app1 is active in a, by the votes of controller1, controller3
   70.01  controller1  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
   70.01  controller1  app1-2: deploy begins, try 1 on a1
   70.01  a1           runs deploy for app1-2

@@ -1,6 +1,6 @@
    5.00  WORLD        break app1 in a
    5.00  WORLD        break app1 in b
-   9.72  controller1  a is degraded for app1
+   9.71  controller1  a is degraded for app1
                        - 2 of 2 agents report
                        - agent a1: web down, 503
                        - agent a2: web down, 503

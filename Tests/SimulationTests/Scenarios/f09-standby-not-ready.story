@@ -17,10 +17,10 @@
                        - holdfast ready app1
   30.00  WORLD        over: unready app1 in b for 26s
   39.01  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  39.01  controller1  votes for proposal 1 of app1
-  39.01  controller2  votes for proposal 1 of app1
   39.01  controller3  votes for proposal 1 of app1
-  39.02  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  39.01  controller1  votes for proposal 1 of app1
+  39.02  controller2  votes for proposal 1 of app1
+  39.02  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
   39.02  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   39.02  controller1  app1-1: deploy begins, try 1 on b1
   39.02  people       are told: app1 moves to b, and loses at most 42s of writes (measured 1s ago)

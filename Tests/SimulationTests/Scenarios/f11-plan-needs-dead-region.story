@@ -11,13 +11,13 @@
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
-  11.51  controller2  votes for proposal 1 of app1
   11.51  controller3  votes for proposal 1 of app1
-  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2
+  11.51  controller2  votes for proposal 1 of app1
+  11.51  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
   11.51  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
   11.51  controller1  app1-1: drain.a1 begins, try 1
   11.51  controller1  app1-1: drain.a2 begins, try 1
@@ -62,7 +62,7 @@
   45.31  controller1  app1 activated under epoch 2
   45.31  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   45.31  controller1  app1-1: dns begins, try 1
-  45.33  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  45.32  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   45.44  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   45.44  controller1  app1-1: smoke begins, try 1
   45.45  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected

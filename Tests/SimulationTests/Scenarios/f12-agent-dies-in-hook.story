@@ -43,8 +43,8 @@
   40.13  controller1  app1-1: smoke begins, try 1
   40.14  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   40.14  controller1  app1-1 ended, succeededWithFailures: deploy was skipped by ada: done by hand
-  40.15  people       are told: app1 runs in b (app1-1, but some steps failed)
   40.15  people       are told: resolved: app1-1: deploy needs a person
+  40.15  people       are told: app1 runs in b (app1-1, but some steps failed)
   41.30  customers    write app1 in b again, after 36s without
 
 held    expect app1 moves to b between 5s and 15s

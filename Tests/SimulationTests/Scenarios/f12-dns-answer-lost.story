@@ -28,7 +28,7 @@
   10.73  controller1  app1-1: smoke begins, try 1
   10.74  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   10.74  controller1  app1-1 ended, succeeded: every step is done
-  10.74  people       are told: app1 runs in b (app1-1, succeeded)
+  10.75  people       are told: app1 runs in b (app1-1, succeeded)
 
 held    expect app1 moves to b between 5s and 15s
 held    expect "app1-1 ended, succeeded"

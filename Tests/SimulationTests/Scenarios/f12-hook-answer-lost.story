@@ -23,9 +23,9 @@
   15.43  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   15.55  controller1  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   15.55  controller1  app1-1: smoke begins, try 1
-  15.56  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  15.56  controller1  app1-1 ended, succeeded: every step is done
-  15.56  people       are told: app1 runs in b (app1-1, succeeded)
+  15.57  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  15.57  controller1  app1-1 ended, succeeded: every step is done
+  15.57  people       are told: app1 runs in b (app1-1, succeeded)
   17.30  customers    write app1 in b again, after 12s without
 
 held    expect app1 moves to b between 5s and 15s

@@ -18,9 +18,9 @@
                        - holdfast explain a
   11.51  controller3  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
-  11.52  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
-  11.52  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.52  controller2  app1-1: deploy begins, try 1 on b1
+  11.51  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
+  11.51  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.51  controller2  app1-1: deploy begins, try 1 on b1
   11.52  b1           runs deploy for app1-1
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
   11.52  b1           lets app1 be written in b
@@ -39,7 +39,7 @@
   12.36  b2           lets app1 be written in b
   14.30  customers    1 acknowledged writes of 0s of app1 are not in b
   14.30  customers    write app1 in b again, after 9s500ms without
-  26.62  people       are paged: Customers can use app1: losing one more controller fences b
+  26.61  people       are paged: Customers can use app1: losing one more controller fences b
                        - holdfast agents
   35.00  controller1  starts
   35.00  a1           starts
@@ -50,12 +50,12 @@
                        - agent a2 not heard for 31s77ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
-  36.62  people       are told: resolved: losing one more controller fences b
+  36.61  people       are told: resolved: losing one more controller fences b
   45.42  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
-  45.42  people       are told: resolved: app1: active region a is failed
+  45.43  people       are told: resolved: app1: active region a is failed
 
 held    expect app1 moves to b between 9s and 20s
 held    expect app1 is not written in a after 5s

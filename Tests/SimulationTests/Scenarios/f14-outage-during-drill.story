@@ -30,12 +30,12 @@
   13.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 3s ago)
   13.52  b1           lets app1 be written in b
   13.54  b1           has done deploy for app1-2
-  13.54  controller1  app1-2: deploy succeeded
-  13.54  controller1  app1-2: activate begins, try 1
-  13.54  controller1  app1 activated under epoch 2
-  13.54  controller1  app1-2: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  13.54  controller1  app1-2: dns begins, try 1
-  13.55  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
+  13.55  controller1  app1-2: deploy succeeded
+  13.55  controller1  app1-2: activate begins, try 1
+  13.55  controller1  app1 activated under epoch 2
+  13.55  controller1  app1-2: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  13.55  controller1  app1-2: dns begins, try 1
+  13.56  controller1  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   13.67  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
   13.67  controller1  app1-2: smoke begins, try 1
   13.69  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected

@@ -33,27 +33,27 @@
   40.36  b1           fences app1 in b
   40.71  b2           fences app1 in b
   40.72  controller2  votes for proposal 2 of app1
-  40.72  controller1  votes for proposal 2 of app1
   40.72  controller3  votes for proposal 2 of app1
-  40.72  controller1  epoch 3: app1 is active in a, by the votes of controller1, controller2
+  40.72  controller1  votes for proposal 2 of app1
+  40.72  controller1  epoch 3: app1 is active in a, by the votes of controller2, controller3
   40.72  controller1  app1-2: runbook region-failure begins (manual, b to a, epoch 3)
   40.72  controller1  app1-2: deploy begins, try 1 on a1
   40.73  a1           runs deploy for app1-2
-  40.74  a1           lets app1 be written in a
+  40.73  a1           lets app1 be written in a
   40.75  a1           has done deploy for app1-2
-  40.76  controller1  app1-2: deploy succeeded
-  40.76  controller1  app1-2: activate begins, try 1
-  40.76  controller1  app1 activated under epoch 3
-  40.76  controller1  app1-2: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
-  40.76  controller1  app1-2: dns begins, try 1
-  40.77  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 3
-  40.78  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
-  40.78  controller1  app1-2: smoke begins, try 1
+  40.75  controller1  app1-2: deploy succeeded
+  40.75  controller1  app1-2: activate begins, try 1
+  40.75  controller1  app1 activated under epoch 3
+  40.75  controller1  app1-2: activate succeeded: a is active under epoch 3; /active answers 200 there in a moment
+  40.75  controller1  app1-2: dns begins, try 1
+  40.76  controller1  writes DNS: app1.example.com is 192.0.2.1, epoch 3
+  40.77  controller1  app1-2: dns succeeded: every authoritative server that can be reached answers the new values
+  40.77  controller1  app1-2: smoke begins, try 1
   40.79  controller1  app1-2: smoke succeeded: http://app1.example.com/health answers as expected
   40.79  controller1  app1-2 ended, succeeded: every step is done
   40.79  people       are told: resolved: app1-1 ended: aborted
+  40.79  people       are told: app1 runs in a (app1-2, succeeded)
   40.80  customers    write app1 in a again, after 35s500ms without
-  40.80  people       are told: app1 runs in a (app1-2, succeeded)
   41.15  a2           lets app1 be written in a
   47.92  controller1  DNS public of app1 repaired under epoch 3
   47.92  people       are told: resolved: app1: DNS public is not changed, because the last move is not finished

@@ -20,9 +20,9 @@
                        - holdfast explain a
   11.51  controller3  votes for proposal 1 of app1
   11.51  controller2  votes for proposal 1 of app1
-  11.52  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
-  11.52  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
-  11.52  controller2  app1-1: deploy begins, try 1 on b1
+  11.51  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
+  11.51  controller2  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
+  11.51  controller2  app1-1: deploy begins, try 1 on b1
   11.52  controller2  app1-1: deploy refused: this agent cannot write its state to disk (agent b1)
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
   11.53  people       are paged: Customers cannot use app1: app1-1: deploy needs a person
@@ -38,7 +38,7 @@
   14.45  b1           is gone
   15.36  b2           is gone
   15.45  b1           starts
-  16.01  controller2  a is unknown for app1
+  16.02  controller2  a is unknown for app1
                        - 0 of 2 agents report
                        - agent a1 not heard for 11s685ms
                        - agent a2 not heard for 11s877ms
@@ -63,7 +63,7 @@
   30.00  ada          is told: step dns is waiting; only one that failed or is in doubt can be tried again
   30.00  ada          is told: step smoke is waiting; only one that failed or is in doubt can be tried again
   30.00  b1           runs deploy for app1-1
-  31.41  controller2  a is failed for app1
+  31.42  controller2  a is failed for app1
                        - 0 of 2 agents report
                        - agent a1 not heard for 27s85ms
                        - agent a2 not heard for 27s277ms

@@ -6,7 +6,7 @@
                        - holdfast status
   35.01  people       are paged: Customers can use app1: no decisions possible
                        - holdfast status
-  35.28  controller2  leads, term 2
+  35.28  controller3  leads, term 2
   35.31  people       are told: resolved: no decisions possible
   35.31  people       are told: resolved: no decisions possible
   35.51  people       are told: resolved: no decisions possible

@@ -13,7 +13,7 @@
   75.00  WORLD        over: power off h2 for 60s
   75.00  controller3  starts
   75.00  WORLD        over: power off h3 for 60s
-  75.02  controller3  leads, term 2
+  75.01  controller3  leads, term 2
   75.05  a2           lets app1 be written in a
   75.30  customers    write app1 in a again, after 56s without
   75.33  a1           lets app1 be written in a

@@ -3,7 +3,7 @@
    5.43  controller2  leads, term 2
   13.36  controller1  starts
   25.00  WORLD        restart controller2 within 8s
-  25.03  controller1  leads, term 3
+  25.02  controller1  leads, term 3
   25.50  controller2  is gone
   33.50  controller2  starts
   45.00  WORLD        restart controller3 within 8s
@@ -15,15 +15,15 @@
   72.00  a2           is gone
   72.00  a2           fences app1 in a
   72.00  controller1  is gone
-  73.23  controller3  leads, term 4
+  73.21  controller3  leads, term 4
   77.47  controller3  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s256ms
-                       - agent a2 not heard for 6s70ms
+                       - agent a1 not heard for 6s255ms
+                       - agent a2 not heard for 6s69ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   77.47  controller3  proposal 1: app1 from a to b, scenario region-failure on verdict failed
-  77.48  people       are paged: Customers cannot use app1: active region a is failed
+  77.47  people       are paged: Customers cannot use app1: active region a is failed
                        - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
@@ -34,18 +34,18 @@
   78.58  controller3  app1-1: deploy begins, try 1 on b1
   78.58  b1           runs deploy for app1-1
   78.58  people       are told: app1 moves to b, and loses at most 14s of writes (measured 2s ago)
-  78.59  b1           lets app1 be written in b
+  78.58  b1           lets app1 be written in b
   78.60  b1           has done deploy for app1-1
-  78.61  controller3  app1-1: deploy succeeded
-  78.61  controller3  app1-1: activate begins, try 1
-  78.61  controller3  app1 activated under epoch 2
-  78.61  controller3  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
-  78.61  controller3  app1-1: dns begins, try 1
+  78.60  controller3  app1-1: deploy succeeded
+  78.60  controller3  app1-1: activate begins, try 1
+  78.60  controller3  app1 activated under epoch 2
+  78.60  controller3  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
+  78.60  controller3  app1-1: dns begins, try 1
   78.62  controller3  writes DNS: app1.example.com is 192.0.2.2, epoch 2
   78.73  controller3  app1-1: dns succeeded: every authoritative server that can be reached answers the new values
   78.73  controller3  app1-1: smoke begins, try 1
-  78.75  controller3  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
-  78.75  controller3  app1-1 ended, succeeded: every step is done
+  78.74  controller3  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
+  78.74  controller3  app1-1 ended, succeeded: every step is done
   78.75  people       are told: app1 runs in b (app1-1, succeeded)
   79.37  b2           lets app1 be written in b
   80.30  customers    1 acknowledged writes of 0s of app1 are not in b

@@ -18,7 +18,7 @@
                        - holdfast unfreeze app1 --reason INC-1
   21.00  WORLD        over: break app1 in a for 14s
   21.30  customers    write app1 in a again, after 14s500ms without
-  21.42  controller1  a is degraded for app1
+  21.41  controller1  a is degraded for app1
                        - 2 of 2 agents report
                        - agent a1: web down, 503
                        - agent a2: web down, 503

@@ -12,22 +12,22 @@
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.41  WORLD        unready app1 in b for 5s
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m30s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m29s
                        - to see the evidence about a:
                        - holdfast explain a
   12.71  controller1  proposal 1 of app1 closed: readiness: checks of b are down: ready (accept it with --override readiness)
   12.71  people       are paged: Customers cannot use app1: move from a to b given up
-                       - waits for: a repair of a, or of what keeps b from taking over
-                       - to see what a failover lacks:
-                       - holdfast ready app1
-  12.72  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.638Z, 1 in a row were given up; the next may begin at 2023-11-14T22:30:23.932Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
+                       - waits for: the scenario region-failure, which starts by itself
+                       - to see the evidence about a:
+                       - holdfast explain a
+  12.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.636Z, 1 in a row were given up; the next may begin at 2023-11-14T22:30:23.932Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
   12.72  people       are paged: Customers cannot use app1: failover held
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
                        - holdfast ready app1
   15.41  WORLD        over: unready app1 in b for 5s
   19.71  controller1  failover of app1 to b held: readiness: checks of b are down: ready, but pass again: try again in a moment (accept it with --override readiness)
-  19.71  people       are paged: Customers cannot use app1: failover held
+  19.72  people       are paged: Customers cannot use app1: failover held
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
                        - holdfast ready app1
@@ -45,18 +45,18 @@
                        - holdfast ready app1
   30.01  WORLD        over: unready app1 in b for 5s
   35.71  controller1  failover of app1 to b held: readiness: checks of b are down: ready, but pass again: try again in a moment (accept it with --override readiness)
-  35.71  people       are paged: Customers cannot use app1: failover held
+  35.72  people       are paged: Customers cannot use app1: failover held
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
                        - holdfast ready app1
   39.01  controller1  proposal 3: app1 from a to b, scenario region-failure on verdict failed
   39.01  WORLD        unready app1 in b for 5s
   42.71  controller1  proposal 3 of app1 closed: readiness: checks of b are down: ready (accept it with --override readiness)
-  42.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:43.232Z, 3 in a row were given up; the next may begin at 2023-11-14T22:32:13.232Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
   42.71  people       are paged: Customers cannot use app1: move from a to b given up
-                       - waits for: the scenario region-failure, which starts by itself
-                       - to see the evidence about a:
-                       - holdfast explain a
+                       - waits for: a repair of a, or of what keeps b from taking over
+                       - to see what a failover lacks:
+                       - holdfast ready app1
+  42.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:43.232Z, 3 in a row were given up; the next may begin at 2023-11-14T22:32:13.232Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
   42.72  people       are paged: Customers cannot use app1: failover held
                        - waits for: a repair of a, or of what keeps b from taking over
                        - to see what a failover lacks:
@@ -71,14 +71,14 @@
                        - to go on in b:
                        - holdfast failover app1 --reason INC-1
  129.01  controller1  proposal 4: app1 from a to b, scenario region-failure on verdict failed
- 129.01  controller1  votes for proposal 4 of app1
  129.01  controller3  votes for proposal 4 of app1
  129.01  controller2  votes for proposal 4 of app1
- 129.02  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller3
+ 129.01  controller1  votes for proposal 4 of app1
+ 129.02  controller1  epoch 2: app1 is active in b, by the votes of controller1, controller2, controller3
  129.02  controller1  app1-1: runbook region-failure begins (automatic, a to b, epoch 2)
  129.02  controller1  app1-1: deploy begins, try 1 on b1
  129.02  b1           runs deploy for app1-1
- 129.02  people       are told: app1 moves to b, and loses at most 3m8s of writes (measured 1s ago)
+ 129.03  people       are told: app1 moves to b, and loses at most 3m8s of writes (measured 1s ago)
  129.03  b1           lets app1 be written in b
  129.32  b1           has done deploy for app1-1
  129.33  controller1  app1-1: deploy succeeded

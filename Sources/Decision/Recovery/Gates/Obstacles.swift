@@ -13,13 +13,14 @@ struct FoundObstacle: Hashable {
         case runbook
         case fence
         case controllers
+        case lastGrant
         case shortfall
 
         /// It stays until a person changes something, and nothing else pages about it.
         var isLasting: Bool {
             switch self {
-            // People are paged about the exposure, the store and the shortfalls themselves.
-            case .gate(.dataLoss), .store, .shortfall: false
+            // People are paged about the exposure, the store and the shortfalls themselves. A last grant expires.
+            case .gate(.dataLoss), .store, .shortfall, .lastGrant: false
             case .gate(.restored), .gate(.freeze), .gate(.otherExecution): false
             case .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.simultaneousFailovers), .gate(.targetHealth),
                 .gate(.targetHealthier), .gate(.readiness), .adoption, .unfinishedMove, .votes, .runbook, .fence,
@@ -32,7 +33,7 @@ struct FoundObstacle: Hashable {
         var restsOnReports: Bool {
             switch self {
             case .gate(.targetHealth), .gate(.targetHealthier), .gate(.dataLoss), .gate(.readiness), .votes, .runbook,
-                .fence:
+                .fence, .lastGrant:
                 true
             case .gate(.restored), .gate(.freeze), .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.otherExecution),
                 .gate(.simultaneousFailovers), .adoption, .unfinishedMove, .store, .controllers, .shortfall:
@@ -112,7 +113,7 @@ extension Recovery {
         let older = member.olderMember.map {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page tells what would stop a failover"
         }
-        return [older].compactMap { $0 } + delays(of: state) + waitForLastGrant(of: state)
+        return [older].compactMap { $0 } + delays(of: state)
             + people.troubleOfHosts(of: state)
             + watch.recordsThatStay(of: state)
     }
@@ -142,15 +143,6 @@ extension Recovery {
         return ["no automatic failover before \(next), the end of the cool-down; \(advice)"]
     }
 
-    private func waitForLastGrant(of state: ApplicationState) -> [String] {
-        watch.abandonedLastGrants(of: state).prefix(1).map { controller, grant in
-            """
-            a failover may wait up to \(grant.terms.ttl.text): controller \(controller) left agent \(grant.guardian.agent) a lease that long \
-            for a restart, and the agent was restarted too, or is not connected; that lease ends by itself
-            """
-        }
-    }
-
     // MARK: Finding them
 
     /// The first region that a failover could go to, and what would stop it; if none is open, what stops it on the way to each.
@@ -170,12 +162,12 @@ extension Recovery {
             )
         }
         let denied = choices.flatMap { choice in choice.denials.flatMap { obstacles(by: $0, state, choice.target) } }
-        let blocks = state.plan.scenarios.first(where: \.movesRegion).map {
-            obstacles(inRunbookOf: $0, state, to: target)
-        }
+        let scenario = state.plan.scenarios.first(where: \.movesRegion)
+        let blocks = scenario.map { obstacles(inRunbookOf: $0, state, to: target) }
+        let hooks = target.flatMap { scenario?.hooks(neededIn: $0) } ?? []
         let found =
             (open == nil ? denied : []) + silentStore() + unseen(state) + (blocks ?? []) + gapsInFences(state)
-            + missingControllers(state)
+            + Survivors(of: state, in: watch).obstacles(to: target, needing: hooks) + laterEpoch(state)
             + shortfalls(of: state) { $0.dns == nil }
         return (target, found.enumerated().filter { found.firstIndex(of: $1) == $0 }.map(\.element))
     }
@@ -231,9 +223,34 @@ extension Recovery {
 
     /// A region that too few others can see is never judged failed, and then no failover begins by itself.
     private func unseen(_ state: ApplicationState) -> [FoundObstacle] {
-        guard state.plan.scenarios.contains(where: { $0.movesRegion && !$0.when.verdicts.isEmpty }) else { return [] }
+        guard state.plan.failsOverByVerdict else { return [] }
         let region = state.assignment.region
         let votes = watch.assessment(of: region, for: state.plan.application)?.votes ?? []
+        let found = unseen(region, by: votes)
+        guard found.isEmpty else { return found }
+        // An agent's word that a region is up always counts; that it is down, only while it sees a third one up.
+        let whenDown = votes.map { vote in
+            guard vote.vote == .up, !seesThirdRegion(from: vote.region, state) else { return vote }
+            return Assessment.VantageRegion(
+                region: vote.region,
+                vote: .abstains,
+                reason: "sees no third region up, so it would abstain"
+            )
+        }
+        return unseen(region, by: whenDown)
+    }
+
+    private func seesThirdRegion(from vantage: RegionID, _ state: ApplicationState) -> Bool {
+        let thirds = state.plan.regions.map(\.id).filter { $0 != vantage && $0 != state.assignment.region }
+        let observers = watch.agents.all(in: vantage) { $0.pulse.isObserver && $0.isExpected(at: now.instant) }
+        let sure = observers.count { agent in
+            let reports = thirds.flatMap { agent.reports(on: state.plan.application, subject: $0) }
+            return reports.isEmpty || reports.contains { $0.status == .up }
+        }
+        return sure > observers.count / 2
+    }
+
+    private func unseen(_ region: RegionID, by votes: [Assessment.VantageRegion]) -> [FoundObstacle] {
         let (abstaining, needed) = (votes.filter { $0.vote == .abstains }, votes.count / 2 + 1)
         let seeing = votes.count - abstaining.count
         guard !votes.isEmpty, seeing < needed else { return [] }
@@ -285,24 +302,18 @@ extension Recovery {
         in target: RegionID
     ) -> [ReadinessView.Obstacle] {
         let agents = hookAgents(for: state.plan.application).filter { $0.awaitedUntil.map { $0 > now.instant } ?? true }
-        let needed = scenario.runbook.filter { $0.onFailure != .continue }.map(\.action).filter { action in
-            let place = action.with["region"]?.scalarText.flatMap { try? Template($0) }
-            return place?.onlyPath == .region(.target) || action.hookRegion == target
-        }
-        return needed.compactMap(\.hook).filter { hook in !agents.contains { $0.has(hook, in: target) != false } }.map {
+        return scenario.hooks(neededIn: target).filter { hook in !agents.contains { $0.has(hook, in: target) != false }
+        }.map {
             .init("all agents in \(target) with the hook \($0) are gone", remedy: "holdfast agents")
         }
     }
 
-    /// Without a majority outside of the region that fails, nothing can be decided.
-    private func missingControllers(_ state: ApplicationState) -> [FoundObstacle] {
-        let (region, isThere) = (state.assignment.region, member.isThere)
-        let left = board.controllerSet.everyone.filter { isThere($0) && board.places[$0]?.region != region }
-        guard !board.controllerSet.isMajority(where: left.contains) else { return [] }
-        let (all, majority) = (board.controllerSet.everyone.count, board.controllerSet.majority)
-        let reason = "\(left.count) of \(all) controllers are online outside of \(region); needed: \(majority)"
-        let lost = board.controllerSet.everyone.filter { !isThere($0) }.compactMap { board.places[$0]?.region }
-        return [FoundObstacle(.controllers, .init(reason, remedy: "holdfast controllers"), regions: lost)]
+    /// The target would get no lease either (safety contract, 3.1 rule 8).
+    private func laterEpoch(_ state: ApplicationState) -> [FoundObstacle] {
+        guard let claim = watch.leases.keepers[state.plan.application]?.guardiansAhead.first else { return [] }
+        let reason =
+            "no leases are granted: agent \(claim.agent) knows epoch \(claim.epoch), the store has \(state.assignment.epoch)"
+        return [FoundObstacle(.store, .init(reason, remedy: "holdfast agents"))]
     }
 
     /// What controllers could not do for the application; people are told of it separately.
@@ -312,6 +323,16 @@ extension Recovery {
                 .filter { $0.application == state.plan.application && $0.channel == nil && counts($0) }
                 .map { FoundObstacle(.shortfall, .init("controller \(controller): \($0.part): \($0.reason)")) }
         }
+    }
+}
+
+extension Scenario {
+    /// The hooks in the target without which its runbook stops.
+    fileprivate func hooks(neededIn target: RegionID) -> [HookName] {
+        runbook.filter { $0.onFailure != .continue }.map(\.action).filter { action in
+            let place = action.with["region"]?.scalarText.flatMap { try? Template($0) }
+            return place?.onlyPath == .region(.target) || action.hookRegion == target
+        }.compactMap(\.hook)
     }
 }
 

@@ -11,6 +11,9 @@ struct LeaseStatistics: Hashable {
     var inheritedLeases = 0
     var controllerCrashes = 0
     var agentCrashes = 0
+    var lastGrants = 0
+    /// Last grants were removed from the store by a controller that had only timed them.
+    var expiredHandOvers = 0
 
     static func + (left: Self, right: Self) -> Self {
         var sum = left
@@ -21,7 +24,7 @@ struct LeaseStatistics: Hashable {
     private static var fields: [WritableKeyPath<Self, Int>] {
         [
             \.commits, \.opens, \.confirmedVotes, \.waitedVotes, \.withdrawals, \.closedProposals, \.inheritedLeases,
-            \.controllerCrashes, \.agentCrashes,
+            \.controllerCrashes, \.agentCrashes, \.lastGrants, \.expiredHandOvers,
         ]
     }
 }

@@ -26,6 +26,7 @@ extension LeaseWorld {
         if faults.losesRegions, faults.breaksFences { repeatedly(.seconds(8)) { [self] in loseOneHost() } }
         if faults.changesLeader { repeatedly(.seconds(6)) { [self] in store.state.endLeadership() } }
         if faults.changesTerms { repeatedly(.seconds(6)) { [self] in changeTerms() } }
+        if handOver != nil { repeatedly(.seconds(10)) { [self] in stopMajority() } }
     }
 
     private var anyHost: ModelHost { hosts[random.index(below: hosts.count)] }
@@ -57,6 +58,28 @@ extension LeaseWorld {
         case 1: host.handOver()
         default: host.kill()
         }
+    }
+
+    /// Their last grants are a lease together. The active region is cut off, and they return before or after those have expired.
+    private func stopMajority() {
+        let first = random.index(below: controllers.count)
+        for offset in 0..<majority {
+            controllers[(first + offset) % controllers.count].stopByPlan(for: random.between(.seconds(1), .seconds(16)))
+        }
+        guard let active = store.application?.assignment.region else { return }
+        let links = hosts.filter { $0.region == active }.flatMap { host in
+            controllers.flatMap { [[host.agent.rawValue, $0.id.rawValue], [$0.id.rawValue, host.agent.rawValue]] }
+        }
+        after(.seconds(0.5)) { [self] in
+            guard isStormy else { return }
+            cuts.formUnion(links)
+            for second in 0..<16 {
+                after(.seconds(Double(second))) { [self] in
+                    if isStormy { for controller in controllers { controller.change(opinion: true) } }
+                }
+            }
+        }
+        after(.seconds(17)) { [self] in cuts.subtract(links) }
     }
 
     private func cutLinks() {

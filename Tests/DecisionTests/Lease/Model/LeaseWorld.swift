@@ -17,6 +17,8 @@ final class LeaseWorld {
     private(set) var controllers: [ModelController] = []
     private(set) var hosts: [ModelHost] = []
     let majority: Int
+    /// The terms of last grants, in a world in which controllers stop by plan.
+    let handOver: LeaseTerms?
     private let storm: TrueTime
     private let members: [ControllerID]
     private let isTracing: Bool
@@ -27,7 +29,8 @@ final class LeaseWorld {
 
     private static let calm: TrueTime = .seconds(20)
 
-    init(seed: UInt64, isTracing: Bool = false) {
+    init(seed: UInt64, handOver: LeaseTerms? = nil, isTracing: Bool = false) {
+        self.handOver = handOver
         random = SeededRandom(seed: seed)
         faults = LeaseFaults(using: &random)
         storm = .seconds(faults.isTight ? 15 : 40)
@@ -70,7 +73,8 @@ final class LeaseWorld {
         for host in hosts { after(random.between(.seconds(0.1), .seconds(0.5))) { host.start() } }
         stir()
         at(storm) { [self] in settle() }
-        while violation == nil, let (time, action) = queue.next(), time < storm + Self.calm {
+        while violation == nil, let (time, action) = queue.next(), time < storm + Self.calm * (handOver == nil ? 1 : 2)
+        {
             now = time
             action()
         }

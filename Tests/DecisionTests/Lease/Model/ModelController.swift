@@ -19,6 +19,9 @@ final class ModelController {
     private var terms: LeaseTerms
     private var grants: [AgentProcess: Instant] = [:]
     private var countedVotes: Set<Vote> = []
+    private var reporters: [AgentProcess: (guardian: ReportingGuardian, host: ModelHost)] = [:]
+    /// The start that was last told to stop by plan.
+    private var stoppingStart: Int?
 
     init(id: ControllerID, clock: ModelClock, terms: LeaseTerms, world: LeaseWorld) {
         self.id = id
@@ -27,7 +30,7 @@ final class ModelController {
         self.world = world
     }
 
-    private var instant: Instant { clock.instant(at: world.now) }
+    var instant: Instant { clock.instant(at: world.now) }
 
     // MARK: The process
 
@@ -73,14 +76,16 @@ final class ModelController {
             controller: id,
             process: process.process,
             controllerSet: state.board.controllerSet,
-            longestTerms: state.longestTerms
+            longestTerms: state.longestTerms,
+            handOver: state.board.handOvers[id] ?? HandOver()
         )
         keeper = LeaseKeeper(application: Sample.application, registration: lease, board: board, at: beginning)
         world.note("\(id): process \(process.process) ready, epoch \(board.assignment.epoch)")
-        feed(.guardingChanged(.leases(terms, handOver: terms)))
+        feed(.guardingChanged(.leases(terms, handOver: world.handOver ?? terms)))
         express()
         follow(start)
         govern(start)
+        if world.handOver != nil { forgetExpiredLastGrants(start) }
     }
 
     /// A new follower of the board is shown the current one first.
@@ -111,6 +116,7 @@ final class ModelController {
 
     func receive(_ guardian: ReportingGuardian, from host: ModelHost) {
         guard isUp, let (answer, effects) = keeper?.answer(to: guardian, at: instant) else { return }
+        reporters[guardian.process] = (guardian, host)
         if let grant = answer.grant { grants[guardian.process] = instant + grant.terms.longestHold }
         world.deliver(answer, to: guardian, at: host, from: id)
         carryOut(effects)
@@ -126,7 +132,7 @@ final class ModelController {
 
     func change(terms newer: LeaseTerms) {
         terms = newer
-        feed(.guardingChanged(.leases(newer, handOver: newer)))
+        feed(.guardingChanged(.leases(newer, handOver: world.handOver ?? newer)))
     }
 
     func change(opinion wantsMove: Bool) {
@@ -142,6 +148,23 @@ final class ModelController {
     }
 
     // MARK: The keeper
+
+    /// - Returns: what is to be stored; `nil` if it is stopping already.
+    func beginHandOver() -> [HandOver.Entry]? {
+        guard stoppingStart != start else { return nil }
+        stoppingStart = start
+        return keeper?.beginHandOver(to: Set(reporters.keys), at: instant)
+    }
+
+    func giveHandOver() {
+        for (entry, answer) in keeper?.giveHandOver(at: instant) ?? [] {
+            guard let (reporter, host) = reporters[entry.guardian] else { continue }
+            var guardian = reporter
+            guardian.report = entry.report
+            world.statistics.lastGrants += 1
+            world.deliver(answer, to: guardian, at: host, from: id)
+        }
+    }
 
     private func feed(_ event: LeaseKeeper.Event) {
         guard let effects = keeper?.handle(event, at: instant) else { return }

@@ -1,0 +1,130 @@
+import Domain
+import Foundation
+import HTTP
+
+// Requests about the members themselves. None needs etcd's user root, which `maintenance/status` does in some versions.
+extension EtcdClient {
+    /// A new connection to a far member on a busy host takes its time.
+    private static let probePatience = Duration.seconds(3)
+    /// The metrics of a member are about 150 KB.
+    private static let longestMetrics = 4 << 20
+
+    /// A linearisable read at one member, which only a member in a quorum can answer. It takes a new connection: an open one outlives
+    /// a closed port and an expired certificate.
+    ///
+    /// - Returns: the answer, and the member's time if it tells it.
+    func read(_ key: Data, at endpoint: String) async throws(EtcdFailure) -> (answer: RangeResponse, clock: Timestamp?)
+    {
+        let body = try Self.encode(RangeRequest(key: key, keysOnly: true))
+        return try await authenticated(endpoint) { token throws(EtcdFailure) in
+            var question = self.question(endpoint, "kv/range", body, token, keepsConnection: false)
+            question.connectLimit = nil
+            let answer = try await self.send(question, to: endpoint, within: Self.probePatience)
+            let clock = answer.header("date").flatMap(HTTPDate.seconds).map { Timestamp(milliseconds: $0 * 1000) }
+            return (try self.read(answer.body, status: answer.status ?? 0, from: endpoint), clock)
+        }
+    }
+
+    /// The members that vote.
+    func members(at endpoint: String) async throws(EtcdFailure) -> [MemberListResponse.Member] {
+        let list: MemberListResponse = try await ask(endpoint, "cluster/member/list")
+        return (list.members ?? []).filter { $0.isLearner != true }
+    }
+
+    /// The alarms of all members.
+    func alarms(at endpoint: String) async throws(EtcdFailure) -> [AlarmResponse.Alarm] {
+        let list: AlarmResponse = try await ask(endpoint, "maintenance/alarm")
+        return list.alarms ?? []
+    }
+
+    /// An empty request lists; for alarms that is the action `GET`.
+    private func ask<Answer: EtcdAnswer>(_ endpoint: String, _ path: String) async throws(EtcdFailure) -> Answer {
+        try await authenticated(endpoint) { token throws(EtcdFailure) in
+            try await self.ask(endpoint, path, Array("{}".utf8), token)
+        }
+    }
+
+    /// - Returns: `nil` if the member does not serve them.
+    func metrics(at endpoint: String) async -> MemberMetrics? {
+        let question = WebClient.Question(url: "\(endpoint)/metrics", trust: trust, longestBody: Self.longestMetrics)
+        guard let answer = try? await send(question, to: endpoint, within: Self.probePatience), answer.status == 200
+        else {
+            return nil
+        }
+        return MemberMetrics(String(decoding: answer.body, as: UTF8.self))
+    }
+}
+
+struct MemberListResponse: EtcdAnswer {
+    struct Member: Codable, Sendable {
+        var id: WireNumber
+        /// Like ``clientURLs``, missing until the member has started once.
+        var name: String?
+        var peerURLs: [String]?
+        var clientURLs: [String]?
+        var isLearner: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case name, peerURLs, clientURLs, isLearner
+            case id = "ID"
+        }
+    }
+
+    var header: ResponseHeader?
+    var members: [Member]?
+}
+
+struct AlarmResponse: EtcdAnswer {
+    struct Alarm: Codable, Sendable {
+        /// Missing where etcd cannot tell which member is corrupt.
+        var memberID: WireNumber?
+        /// `NOSPACE` or `CORRUPT`.
+        var alarm: String?
+    }
+
+    var header: ResponseHeader?
+    var alarms: [Alarm]?
+}
+
+extension WireNumber {
+    /// As etcd's logs and metrics write the ID of a member.
+    var hexadecimal: String { String(UInt64(bitPattern: value), radix: 16) }
+}
+
+/// What only the metrics of a member tell in every version of etcd.
+struct MemberMetrics: Sendable {
+    /// The IDs of the members to which it is connected; `nil` if it does not say, and for the leader, whose connections every read
+    /// proves.
+    private(set) var peers: Set<String>?
+    private var size = 0.0
+    private var quota = 0.0
+
+    /// With the usual 2 GB, the rest lasts for days.
+    private static let mostUsed = 0.9
+
+    /// Reads Prometheus' text format.
+    init(_ text: String) {
+        var isLeader = false
+        for line in text.utf8.split(separator: UInt8(ascii: "\n")) where line.starts(with: "etcd_".utf8) {
+            let fields = Substring(line).split(separator: " ")
+            guard fields.count == 2, let value = Double(fields[1]), value.isFinite else { continue }
+            switch fields[0] {
+            case "etcd_server_is_leader": isLeader = value == 1
+            case "etcd_mvcc_db_total_size_in_bytes": size = value
+            case "etcd_server_quota_backend_bytes": quota = value
+            case let series where series.hasPrefix("etcd_network_active_peers{"):
+                guard let label = series.firstRange(of: "Remote=\"") else { continue }
+                let peer = String(series[label.upperBound...].prefix { $0 != "\"" })
+                peers = (peers ?? []).union(value > 0 ? [peer] : [])
+            case _: break
+            }
+        }
+        if isLeader { peers = nil }
+    }
+
+    /// How much of its quota is used, if that is too much. A negative quota is none.
+    var overuse: String? {
+        guard quota > 0, size >= quota * Self.mostUsed else { return nil }
+        return "\(Int(min(size / quota, 1) * 100)) % of its quota are used"
+    }
+}
