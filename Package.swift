@@ -171,9 +171,12 @@ let package = Package(
         ),
         .systemLibrary(name: "CLibPQ", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
         .target(name: "PostgreSQL", dependencies: ["CLibPQ", "DNS", "Domain"], swiftSettings: small),
+        .systemLibrary(name: "CNFTables", pkgConfig: "libnftnl", providers: [.apt(["libnftnl-dev"])]),
+        // The kernel's packet filter, over netlink.
+        .target(name: "NFTables", dependencies: ["CNFTables", "Domain"], swiftSettings: small),
         .systemLibrary(name: "CLinux"),
         // The machine that a program runs on: its clock, service manager, files and processes.
-        .target(name: "Host", dependencies: ["CLinux", "Domain", "Ports", nio], swiftSettings: small),
+        .target(name: "Host", dependencies: ["CLinux", "Domain", "Ports", nio, nioPosix], swiftSettings: small),
         // What agent.yaml says of databases, backups and services: the agent reads it, and so does `holdfast plan iam`.
         .target(name: "AgentFile", dependencies: ["Domain", "ConfigurationFile", "Ports"], swiftSettings: small),
         // What an agent keeps on its disk.
@@ -196,7 +199,7 @@ let package = Package(
             name: "AgentAdapters",
             dependencies: [
                 "Domain", "Ports", "ConfigurationFile", "Host", "AWS", "DNS", "HTTP", "PostgreSQL", "CLinux",
-                "AgentFile", "AgentMemory", "CloudServices", "Databases", nio, nioPosix, logging,
+                "AgentFile", "AgentMemory", "CloudServices", "Databases", "NFTables", nio, nioPosix, logging,
             ],
             swiftSettings: small
         ),
@@ -286,14 +289,14 @@ let package = Package(
             name: "PostgreSQLTests",
             dependencies: [
                 "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "Host", "PostgreSQL", "AgentAdapters",
-                "AgentFile", "AgentMemory", "Databases", logging,
+                "AgentFile", "AgentMemory", "Databases", "CLinux", logging,
             ]
         ),
         .testTarget(
             name: "AgentAdaptersTests",
             dependencies: [
                 "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", "AgentFile",
-                "AgentMemory", "CloudServices", "Databases", nio, nioPosix, logging,
+                "AgentMemory", "CloudServices", "Databases", "NFTables", "CLinux", nio, nioPosix, logging,
             ],
             exclude: ["Memory/Released"]
         ),

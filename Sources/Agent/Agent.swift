@@ -7,13 +7,13 @@ import Ports
 /// the machine's orders. It decides nothing.
 package actor Agent {
     private var ports: AgentPorts
+    private let workExecutor: (any TaskExecutor)?
     private let logger: Logger
     private var machine: AgentMachine
-    /// Orders for each application's fence and memory, in order. Those for applications that are not guarded here come
-    /// last.
-    private var guarded: [ApplicationID: WorkQueue<AgentMachine.Effect>]
+    private var guarded: [ApplicationID: FenceLanes]
     /// Fences that have come since the start.
     private let newFences = WorkQueue<any Fence>()
+    /// Orders for applications that are not guarded here.
     private let unguarded = WorkQueue<AgentMachine.Effect>()
     private let running = WorkQueue<Work>()
     private var wallOffset: Duration?
@@ -38,6 +38,7 @@ package actor Agent {
         logger: Logger
     ) {
         self.ports = ports
+        workExecutor = ports.workExecutor
         self.logger = logger
         let settings = AgentSettings(
             id: id,
@@ -50,8 +51,9 @@ package actor Agent {
             )
         )
         machine = AgentMachine(settings)
+        _ = machine.handle(.promotionsChanged(ports.promotions), at: .boot)
         guarded = Dictionary(
-            ports.fences.map { ($0.description.application, WorkQueue()) },
+            ports.fences.map { ($0.description.application, FenceLanes()) },
             uniquingKeysWith: { first, _ in first }
         )
     }
@@ -80,11 +82,12 @@ package actor Agent {
 
     /// Takes up a changed configuration: other checks, and further fences, which begin closed. A fence that it has already stays
     /// as it is.
-    package func adopt(checks: any CheckRunner, fences: [any Fence]) {
+    package func adopt(checks: any CheckRunner, fences: [any Fence], promotions: [ApplicationID: Set<HookName>]) {
         ports.checks = checks
+        handle(.promotionsChanged(promotions))
         for fence in fences where guarded[fence.description.application] == nil {
             ports.fences.append(fence)
-            guarded[fence.description.application] = WorkQueue()
+            guarded[fence.description.application] = FenceLanes()
             newFences.add(fence)
             handle(.fenceAdded(fence.description, closedAgainEvery: fence.closesAgainEvery))
         }
@@ -191,21 +194,33 @@ package actor Agent {
         switch effect {
         case .run(let key, let check): running.add(.check(key, check))
         case .send(let message, let controller): ports.link.send(message, to: controller)
-        case .saveLeaseForSuccessor(_, let application): queue(of: application).add(effect)
-        case .remember(let seen): queue(of: seen.application).add(effect)
+        case .remember(let seen): memoryQueue(of: seen.application).add(effect)
+        case .saveLeaseForSuccessor(.some, let application), .open(let application, _), .sendAfterFence(let application, _, _):
+            memoryQueue(of: application).add(effect)
+        case .carryOut(let order): memoryQueue(of: order.application).add(effect)
         case .close(let application):
             closingSince[application] = closingSince[application] ?? ports.time.now.instant
             doubtfulSince[application] = nil
-            queue(of: application).add(effect)
-        case .closeAgain(let application), .open(let application, _), .extend(let application, _):
-            queue(of: application).add(effect)
-        case .carryOut(let order): queue(of: order.application).add(effect)
+            guarded[application]?.renewal = nil
+            guarded[application]?.fence.add(effect)
+        case .closeAgain(let application), .saveLeaseForSuccessor(nil, let application): guarded[application]?.fence.add(effect)
+        case .extend(let application, let end):
+            guard guarded[application]?.storedEpoch == machine.guardians[application]?.highestEpoch else {
+                return memoryQueue(of: application).add(effect)
+            }
+            renew(application, until: end)
         case .stopHook: unguarded.add(effect)
         }
     }
 
-    private func queue(of application: ApplicationID) -> WorkQueue<AgentMachine.Effect> {
-        guarded[application] ?? unguarded
+    private func memoryQueue(of application: ApplicationID) -> WorkQueue<AgentMachine.Effect> {
+        guarded[application]?.memory ?? unguarded
+    }
+
+    private func renew(_ application: ApplicationID, until end: Instant) {
+        let waiting = guarded[application]?.renewal
+        guarded[application]?.renewal = max(waiting ?? end, end)
+        if waiting == nil { guarded[application]?.fence.add(.extend(application, until: end)) }
     }
 
     private func carryOutWork() async {
@@ -219,7 +234,7 @@ package actor Agent {
     private func carryOut(_ work: Work) async {
         switch work {
         case .check(let key, let check):
-            let result = await ports.checks.run(check)
+            let result = await aside { [checks = ports.checks] in await checks.run(check) }
             // This changes no lease, so the status stays as it is.
             feed(.checkEnded(key, result), at: ports.time.now.instant)
         case .hook(let order):
@@ -229,11 +244,16 @@ package actor Agent {
             }
             let printed = WorkQueue<HookOutput>()
             async let printing: Void = passOn(printed)
-            let status = await ports.hooks.carryOut(order) { printed.add($0) }
+            let status = await aside { [hooks = ports.hooks] in await hooks.carryOut(order) { printed.add($0) } }
             printed.finish()
             await printing
             handle(.hookEnded(status))
         }
+    }
+
+    /// Checks and hooks may block a thread, which must not be the one that renews leases.
+    private nonisolated func aside<Value: Sendable>(_ work: @Sendable () async -> Value) async -> Value {
+        await withTaskExecutorPreference(workExecutor, operation: work)
     }
 
     private func passOn(_ printed: WorkQueue<HookOutput>) async {
@@ -250,39 +270,57 @@ package actor Agent {
 
     private func workAt(_ fence: any Fence) async throws {
         let application = fence.description.application
-        guard let queue = guarded[application] else { return }
-        var writes = PendingWrites(memory: ports.memory)
-        for await order in queue.items {
-            try await carryOut(order, at: fence, writes: &writes)
+        guard let lanes = guarded[application] else { return }
+        async let storing: Void = store(lanes.memory, for: application)
+        for await order in lanes.fence.items { await carryOut(order, at: fence, of: application) }
+        try await storing
+    }
+
+    private func carryOut(_ order: AgentMachine.Effect, at fence: any Fence, of application: ApplicationID) async {
+        switch order {
+        case .close: await fence.close()
+        case .saveLeaseForSuccessor: memoryQueue(of: application).add(order)
+        case .closeAgain: await closeAgain(fence)
+        case .open(_, let end):
+            // Orders from before the fence had to close are obsolete.
+            guard closingSince[application] == nil else { break }
+            let isOpen = await fence.open(until: end)
+            logger.notice("fence lifted", metadata: ["application": "\(application)", "open": "\(isOpen)"])
+            handle(.guardianTold(application, .fenceOpened(until: isOpen ? end : nil)))
+        case .extend:
+            guard let end = guarded[application]?.renewal, closingSince[application] == nil else { break }
+            guarded[application]?.renewal = nil
+            let renewal = await fence.extend(until: end)
+            if renewal == .afterLapse { handle(.guardianTold(application, .fenceLapsed)) }
+            handle(.guardianTold(application, .fenceOpened(until: renewal == .failed ? nil : end)))
+        case .sendAfterFence(_, let message, let controller): ports.link.send(message, to: controller)
+        case .remember, .carryOut, .run, .send, .stopHook: break
         }
     }
 
-    private func carryOut(
-        _ order: AgentMachine.Effect,
-        at fence: any Fence,
-        writes: inout PendingWrites
-    ) async throws {
-        let application = fence.description.application
-        switch order {
-        case .remember: await writes.add(order)
-        case .saveLeaseForSuccessor:
-            await writes.add(order)
-            try await reportIfClosed(application, writes: &writes)
-        case .close:
-            await fence.close()
-            writes.isFenceClosed = true
-        case .closeAgain: await closeAgain(fence)
-        case .open(_, let end):
-            let isOpen = await mayLift(application, &writes) ? await fence.open(until: end) : false
-            logger.notice("fence lifted", metadata: ["application": "\(application)", "open": "\(isOpen)"])
-            handle(.guardianTold(application, .fenceOpened(isOpen)))
-        case .extend(_, let end):
-            // Orders from before the fence had to close are obsolete.
-            guard closingSince[application] == nil else { break }
-            let isOpen = await mayExtend(application, &writes) ? await fence.extend(until: end) : false
-            handle(.guardianTold(application, .fenceOpened(isOpen)))
-        case .carryOut(let hook): await start(hook, writes: &writes)
-        case .run, .send, .stopHook: break
+    private func store(_ orders: WorkQueue<AgentMachine.Effect>, for application: ApplicationID) async throws {
+        var writes = PendingWrites(memory: ports.memory)
+        var epoch = machine.guardians[application]?.highestEpoch
+        for await order in orders.items {
+            switch order {
+            case .remember(let seen):
+                await writes.add(order)
+                epoch = seen.epoch
+            case .saveLeaseForSuccessor(let lease, _):
+                await writes.add(order)
+                if lease == nil { try await reportClosed(application, writes: &writes) }
+            case .open:
+                guard mayGoOn(application, ifStored: await writes.areDone(), epoch, writes) else { break }
+                guarded[application]?.fence.add(order)
+            // Where the stored lease cannot be renewed, the fence stays open all the same: a successor of this process then only finds one
+            // that ends earlier.
+            case .extend(_, let end):
+                guard mayGoOn(application, ifStored: await writes.areEpochsRemembered(), epoch, writes) else { break }
+                renew(application, until: end)
+            case .sendAfterFence: guarded[application]?.fence.add(order)
+            case .carryOut(let hook): await start(hook, writes: &writes)
+            case .close, .closeAgain, .run, .send, .stopHook: break
+            }
         }
     }
 
@@ -303,29 +341,24 @@ package actor Agent {
         handle(.fenceClosedAgain(application, found))
     }
 
-    private func mayLift(_ application: ApplicationID, _ writes: inout PendingWrites) async -> Bool {
+    /// Whether an order to open or renew goes on to the fence. If it cannot, the fence closes.
+    private func mayGoOn(_ application: ApplicationID, ifStored isStored: Bool, _ epoch: Epoch?, _ writes: PendingWrites) -> Bool {
         guard closingSince[application] == nil else { return false }
-        return await writes.areDone() || complain(of: writes, application)
-    }
-
-    /// Where the stored lease cannot be renewed, the fence stays open all the same: a successor of this process then only finds one that
-    /// ends earlier.
-    private func mayExtend(_ application: ApplicationID, _ writes: inout PendingWrites) async -> Bool {
-        await writes.areEpochsRemembered() || complain(of: writes, application)
-    }
-
-    private func complain(of writes: PendingWrites, _ application: ApplicationID) -> Bool {
-        logger.error(
-            "the fence closes, or stays closed: this agent cannot write its state",
-            metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
-        )
-        return false
+        guard isStored else {
+            logger.error(
+                "the fence closes, or stays closed: this agent cannot write its state",
+                metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
+            )
+            handle(.guardianTold(application, .fenceOpened(until: nil)))
+            return false
+        }
+        guarded[application]?.storedEpoch = epoch
+        return true
     }
 
     /// The fence counts as closed once no successor of this process can find a lease to open it with: controllers then let another
     /// region write (safety contract, 3.1 rule 3). Epochs that are not on disk yet change nothing about that.
-    private func reportIfClosed(_ application: ApplicationID, writes: inout PendingWrites) async throws {
-        guard writes.isFenceClosed else { return }
+    private func reportClosed(_ application: ApplicationID, writes: inout PendingWrites) async throws {
         var toldAt: Instant?
         while await !writes.areLeasesLeft() {
             let now = ports.time.now.instant
@@ -338,7 +371,6 @@ package actor Agent {
             }
             try await ports.time.sleep(until: now + .milliseconds(100))
         }
-        writes.isFenceClosed = false
         closingSince[application] = nil
         logger.notice("fenced", metadata: ["application": "\(application)"])
         handle(.guardianTold(application, .fenceClosed))
@@ -351,7 +383,7 @@ package actor Agent {
             case .remember: await writes.add(order)
             case .carryOut(let hook): await start(hook, writes: &writes)
             case .stopHook(let key): await ports.hooks.stop(key)
-            case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .run, .send: break
+            case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .sendAfterFence, .run, .send: break
             }
         }
     }
@@ -374,11 +406,14 @@ extension GuardianStatus {
         self.init(
             application: guardian.application,
             epoch: guardian.highestEpoch,
-            isFenced: !guardian.fenceState.allowsWrites,
+            isFenced: !guardian.fenceState.allowsWrites || leaseEnd != nil && guardian.openUntil(at: now) == nil,
             leaseEnd: leaseEnd,
-            activeUntil: leaseEnd != nil && guardian.isActive(at: now) ? leaseEnd : nil,
+            activeUntil: guardian.isActive(at: now) ? guardian.openUntil(at: now) : nil,
             margin: guardian.margin(at: now),
             timesFoundOpen: guardian.timesFoundOpen
         )
+        fencedSince = guardian.fenceState.fencedSince
+        isDeposed = guardian.assignment.map { $0.region != guardian.region } ?? false
+        unplannedClosings = guardian.unplannedClosings
     }
 }

@@ -11,6 +11,10 @@ package struct AgentPorts: Sendable {
     package var memory: any GuardianMemory
     package var status: any StatusBoard
     package var supervisor: any ServiceManager
+    /// For each application, the hooks of promotions that need no port of its fence.
+    package var promotions: [ApplicationID: Set<HookName>]
+    /// Where checks and hooks run; `nil` for where the agent itself does.
+    package var workExecutor: (any TaskExecutor)?
 
     package init(
         time: any TimeSource,
@@ -20,7 +24,9 @@ package struct AgentPorts: Sendable {
         hooks: any HookRunner,
         memory: any GuardianMemory,
         status: any StatusBoard,
-        supervisor: any ServiceManager
+        supervisor: any ServiceManager,
+        promotions: [ApplicationID: Set<HookName>] = [:],
+        workExecutor: (any TaskExecutor)? = nil
     ) {
         self.time = time
         self.link = link
@@ -30,5 +36,7 @@ package struct AgentPorts: Sendable {
         self.memory = memory
         self.status = status
         self.supervisor = supervisor
+        self.promotions = promotions
+        self.workExecutor = workExecutor
     }
 }

@@ -10,8 +10,6 @@ struct PendingWrites: Sendable {
 
     /// Why the last write that failed did.
     private(set) var failure = ""
-    /// The fence has closed. That is reported when all writes are done.
-    var isFenceClosed = false
 
     init(memory: any GuardianMemory) { self.memory = memory }
 
@@ -19,7 +17,7 @@ struct PendingWrites: Sendable {
         switch order {
         case .remember(let newer): seen[newer.application] = newer
         case .saveLeaseForSuccessor(let lease, let application): pendingLeases[application] = .some(lease)
-        case .run, .send, .close, .closeAgain, .open, .extend, .carryOut, .stopHook: return
+        case .run, .send, .close, .closeAgain, .open, .extend, .sendAfterFence, .carryOut, .stopHook: return
         }
         _ = await areDone()
     }

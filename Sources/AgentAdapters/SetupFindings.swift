@@ -17,19 +17,8 @@ extension FenceDefinition {
         let key = "fences.\(fence.description.application)"
         let commands = [close, open, extend, hardStop?.command].compactMap { $0?.words }
         var defects = commands.compactMap { Command($0, user: user).defect(in: environment) }
-        var warnings: [SetupFinding] = []
-        if let fence = fence as? NFTablesFence {
-            if let missing = Command(["nft"]).defect(in: environment) {
-                defects.append("\(missing): apt install nftables")
-            } else {
-                switch await fence.tryInstallation() {
-                case .passed: break
-                case .slow(let limit):
-                    let remedy = "if that happens often, raise limit and fence_timeout"
-                    warnings = [.warning("\(key): nft took longer than \(limit.text); \(remedy)")]
-                case .failed(let reason): defects.append("nft would not install it: \(reason)")
-                }
-            }
+        if let fence = fence as? LayeredFence, let failure = await fence.ports.tryInstallation() {
+            defects.append("the kernel would not install it: \(failure)")
         }
         await (fence as? PostgresFence)?.look()
         if let defect = fence.description.defect { defects.append(defect) }
@@ -41,7 +30,7 @@ extension FenceDefinition {
             case .command: "its commands"
             case .postgres: "the tables of its database"
             }
-        return [.ok("\(key): \(guarded), closed within \(fence.description.bound.text)")] + warnings
+        return [.ok("\(key): \(guarded), closed within \(fence.description.bound.text)")]
             + (await gaps(of: fence.description.application, at: key))
     }
 
@@ -50,6 +39,18 @@ extension FenceDefinition {
         guard let text = try? connectionString(for: application) else { return [] }
         let sight = await OwnThread.run { () -> TableFenceSetup.Sight? in try? TableFenceSetup(at: text).look() }
         return (sight?.gaps ?? []).map { .warning("\(key): \($0)") }
+    }
+}
+
+extension FenceAudit {
+    /// Of a few samples.
+    package func findings(at key: String) async -> [SetupFinding] {
+        var findings = await run()
+        for _ in 0..<(hasServers ? 5 : 0) {
+            await OwnThread.pause(.milliseconds(50))
+            findings = await run()
+        }
+        return findings.gaps.map { .error("\(key): \($0)") } + findings.blindSpots.map { .warning("\(key): \($0)") }
     }
 }
 
@@ -110,8 +111,7 @@ extension DatabaseDefinition {
                 case .missingRights(let text), .silence(let text): SetupFinding.warning(text)
                 }
             }
-            let gap = try? await gap(in: fences, of: name, in: environment)
-            return defects + [mistake.map { .error($0) }, trouble, gap.map { .warning($0.reason) }].compactMap { $0 }
+            return defects + [mistake.map { .error($0) }, trouble].compactMap { $0 }
                 + [.ok("databases.\(name): \(state.isStandby ? "standby" : "primary")")]
         case .failure(let failure) where !fences.isEmpty && !failure.isOurs:
             let reason = "this is normal while this host's fence is closed"

@@ -10,6 +10,7 @@
 #include <spawn.h>
 #include <sys/types.h>
 #include <sys/eventfd.h>
+#include <sys/prctl.h>
 #include <sys/reboot.h>
 #include <sys/syscall.h>
 #include <sys/xattr.h>
@@ -36,6 +37,13 @@ static inline void holdfast_share_one_heap(void) { mallopt(M_ARENA_MAX, 1); }
 
 // pidfd_open(2), which glibc has a function for only since 2.36.
 static inline int holdfast_pidfd_open(pid_t pid) { return (int)syscall(SYS_pidfd_open, pid, 0u); }
+
+// gettid(2) and PR_SET_NAME, which Swift does not see.
+static inline pid_t holdfast_thread_id(void) { return (pid_t)syscall(SYS_gettid); }
+static inline void holdfast_name_thread(const char *name) { prctl(PR_SET_NAME, name); }
+
+// mlockall(2) with MCL_CURRENT | MCL_ONFAULT: a page of the present mappings stays in memory once it has been used.
+static inline int holdfast_lock_used_pages(void) { return (int)syscall(SYS_mlockall, 1 | 4); }
 
 // POSIX_SPAWN_SETSID: the child leads a session, and so a process group, of its own.
 static const short holdfast_spawn_setsid = 0x80;

@@ -3,10 +3,12 @@ import Glibc
 
 /// The code and constants of this program and its libraries, as they are in their files.
 package enum ProgramText {
-    /// Gives the memory back that only the start needed, once that is over.
-    package static func releaseAfterStart() async {
+    /// Gives the memory back that only the start needed, once that is over, and from then on keeps what is used: a host that is short of
+    /// memory would otherwise evict the code that renews leases. Without CAP_IPC_LOCK nothing is kept.
+    package static func settleAfterStart() async {
         guard (try? await Task.sleep(for: startTime)) != nil else { return }
         release()
+        _ = holdfast_lock_used_pages()
     }
 
     /// What is needed again comes back by itself, from the files.

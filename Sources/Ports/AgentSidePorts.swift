@@ -17,8 +17,8 @@ package protocol Fence: Sendable {
     /// Allows writing until the deadline. Returns whether writing is possible now.
     func open(until deadline: Instant) async -> Bool
 
-    /// Moves the deadline of an open fence. Returns whether writing is still possible.
-    func extend(until deadline: Instant) async -> Bool
+    /// Moves the deadline of an open fence.
+    func extend(until deadline: Instant) async -> Renewal
 
     /// Whether closing may have to wait for the deadline, because what it closes is not on this host.
     var closesByDeadline: Bool { get }
@@ -96,15 +96,22 @@ package struct GuardianStatus: Hashable, Sendable {
     package var application: ApplicationID
     /// The highest epoch it has ever seen.
     package var epoch: Epoch
+    /// Whether writes are refused: the fence is closed, or has not confirmed the present lease.
     package var isFenced: Bool
+    /// Is the same for as long as the fence stays closed without a break; `nil` while writes may be possible.
+    package var fencedSince: ReportNumber?
+    /// Another region is known to be active.
+    package var isDeposed = false
     package var leaseEnd: Instant?
-    /// Until this time the region is active and holds the lease; `nil` otherwise. It is compared with the clock at each
+    /// Until this time the region is active, holds the lease, and its fence is known to be open; `nil` otherwise. It is compared with the clock at each
     /// request, so that an agent that hangs does not continue to answer yes.
     package var activeUntil: Instant?
     /// Live grants beyond a majority.
     package var margin: Int
     /// How often this process found its closed fence open.
     package var timesFoundOpen: Int
+    /// How often its fence closed in this process although no move called for it.
+    package var unplannedClosings = 0
 
     package init(
         application: ApplicationID,

@@ -66,10 +66,9 @@ package struct ConnectionString: Hashable, Sendable {
     package var host: String? { settings["hostaddr"] ?? settings["host"] }
 
     /// Whether it leads to a server of this host.
-    package var isLocal: Bool {
-        let host = host ?? "/"
-        return host.hasPrefix("/") || host.hasPrefix("@") || ["localhost", "127.0.0.1", "::1"].contains(host)
-    }
+    package var isLocal: Bool { usesSocket || ["localhost", "127.0.0.1", "::1"].contains(host) }
+
+    package var usesSocket: Bool { host.map { $0.hasPrefix("/") || $0.hasPrefix("@") } ?? true }
 
     /// One for each server that it names (34.1.1.3), whether that takes writes or not.
     package var servers: [ConnectionString] {
@@ -94,6 +93,20 @@ package struct ConnectionString: Hashable, Sendable {
         for name in ["hostaddr", "target_session_attrs"] { other.settings[name] = nil }
         other.settings["host"] = host
         if let port { other.settings["port"] = "\(port)" }
+        return other
+    }
+
+    /// The same log-in to another database of the server.
+    package func using(database: String) -> ConnectionString {
+        var other = self
+        other.settings["dbname"] = database
+        return other
+    }
+
+    /// The same server, for a role that needs no password there.
+    package func using(role: String) -> ConnectionString {
+        var other = self
+        (other.settings["user"], other.settings["passfile"], other.password) = (role, nil, nil)
         return other
     }
 

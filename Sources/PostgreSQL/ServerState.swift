@@ -101,16 +101,6 @@ package struct ServerState: Hashable, Sendable {
 
     private static let diskFull = "53100"
 
-    /// The port on which other hosts reach the server; `nil` where it listens on its own host only.
-    package static func openPort(of place: String, within limit: Duration) throws(PostgresFailure) -> UInt16? {
-        let connection = try PostgresConnection(place, until: .now + limit)
-        let question = "SELECT current_setting('port') AS port, current_setting('listen_addresses') AS addresses"
-        guard let row = try connection.askPlainly(question).first else { return nil }
-        let addresses = (row.text("addresses") ?? "").split { $0 == "," || $0 == " " }
-        guard !addresses.allSatisfy({ $0 == "localhost" || $0 == "::1" || $0.hasPrefix("127.") }) else { return nil }
-        return row.text("port").flatMap { UInt16($0) }
-    }
-
     /// The moment when the server started, which no two servers share.
     package static func start(of place: String, within limit: Duration) throws(PostgresFailure) -> String? {
         try answer(to: "SELECT extract(epoch FROM pg_postmaster_start_time())", by: place, within: limit)

@@ -26,8 +26,25 @@ package struct SystemSettings: Hashable, Sendable {
     package mutating func noteStandby() { lines.append(Self.standbyMark) }
 
     package mutating func unfence() {
+        unblockWrites()
         lines.removeAll { Self.loneliness.contains($0) || Self.name(of: $0) == Self.mark || $0 == Self.standbyMark }
     }
+
+    /// Makes transactions read-only from the next reload on, unless their client says otherwise. Fencing or following ends that too.
+    package mutating func blockWrites(since time: Timestamp) {
+        set(Self.readOnly, to: "on")
+        set(Self.blockMark, to: "\(time.milliseconds)")
+    }
+
+    package mutating func unblockWrites() {
+        guard lines.contains(where: { Self.name(of: $0) == Self.blockMark }) else { return }
+        lines.removeAll { Self.name(of: $0) == Self.readOnly || Self.name(of: $0) == Self.blockMark }
+    }
+
+    private static let readOnly = "default_transaction_read_only"
+    private static let blockMark = "holdfast.blocked_since"
+    /// For a query: since when writes are blocked, in milliseconds since 1970; NULL where they are not.
+    static let questionForBlock = "nullif(current_setting('\(blockMark)', true), '')"
 
     /// Makes the server follow another one when it is a standby.
     package mutating func follow(_ source: ConnectionString) {

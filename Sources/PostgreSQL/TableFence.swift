@@ -1,5 +1,4 @@
 import Domain
-import Synchronization
 
 /// A fence inside a database: triggers on its tables refuse writes while the application has no permission.
 ///
@@ -21,15 +20,44 @@ package final class TableFence: Sendable {
         package var clock: Int64
         /// Which server answered, by its start: the same name may lead to another one later.
         package var server: Int64
+        /// Whether writes were permitted just before the order.
+        package var wasPermitted: Bool
     }
 
-    /// The connection string is read again for each connection.
-    private let place: @Sendable () throws(PostgresFailure) -> String
-    /// Kept, because a server that is full accepts no other.
-    private let connection = Mutex<PostgresConnection?>(nil)
+    private let connection: KeptConnection
 
     /// - Parameter place: gives the connection string.
-    package init(at place: @escaping @Sendable () throws(PostgresFailure) -> String) { self.place = place }
+    package init(at place: @escaping @Sendable () throws(PostgresFailure) -> String) {
+        connection = KeptConnection(at: place)
+    }
+
+    /// What was done about an address that has moved.
+    package enum Move: Hashable, Sendable {
+        case closedOldServer
+        /// It did not answer; its permission ends by itself.
+        case leftOldServer
+    }
+
+    /// Follows an address that has moved to another primary: the kept connection would stay with the deposed one.
+    ///
+    /// - Parameters:
+    ///   - server: the one that answered last.
+    ///   - holder: whose permission ends there, if the address has moved.
+    ///   - limit: how long each of the two requests may take.
+    /// - Returns: `nil` unless it has moved; also where no second connection can be made.
+    package func followAddress(from server: Int64, closing holder: Int64, within limit: Duration) -> Move? {
+        let question = "SELECT holdfast.server() AS server, pg_is_in_recovery() AS standby"
+        guard let row = try? PostgresConnection(try connection.place(), until: .now + limit).askPlainly(question).first,
+            // One of several addresses may be a standby's.
+            !row.flag("standby"), row.text("server") != "\(server)"
+        else { return nil }
+        defer { connection.drop() }
+        let closing = Self.order("close(\(holder))")
+        // A broken connection is made again, and must not close the new server.
+        let order = "CASE WHEN holdfast.server() = \(server) THEN \(closing) END"
+        let answer = try? answer(to: order, committing: "local", within: limit)
+        return answer?.server == server ? .closedOldServer : .leftOldServer
+    }
 
     /// What time it is at the server, and whether this role may give permissions there.
     ///
@@ -84,7 +112,8 @@ package final class TableFence: Sendable {
         let statements = """
             SET LOCAL synchronous_commit = \(mode); SET LOCAL lock_timeout = 0;
             SET LOCAL statement_timeout = \(max(limit.wholeMilliseconds * 3 / 4, 1));
-            SELECT \(question) AS accepted, (date_part('epoch', clock_timestamp()) * 1000)::bigint AS clock, holdfast.server() AS server,
+            SELECT holdfast.is_permitted() AS was, \(question) AS accepted,
+                (date_part('epoch', clock_timestamp()) * 1000)::bigint AS clock, holdfast.server() AS server,
                 EXISTS (SELECT FROM pg_trigger WHERE tgname = 'holdfast_lease') AS guards, pg_is_in_recovery() AS standby
             """
         let start = "SET TRANSACTION ISOLATION LEVEL READ COMMITTED"
@@ -100,28 +129,12 @@ package final class TableFence: Sendable {
         guard row.flag("guards") else { throw PostgresFailure(.refused(state: "3F000"), "no table has the fence") }
         let result: Answer.Result =
             row.text("accepted") == nil ? .isReadOnly : row.flag("accepted") ? .done : .refused
-        return Answer(result: result, clock: clock, server: server)
+        return Answer(result: result, clock: clock, server: server, wasPermitted: row.flag("was"))
     }
 
     /// Each statement may be repeated, so one on a connection that has broken since is.
     private func ask(_ statements: String, within limit: Duration) throws(PostgresFailure) -> [PostgresRow] {
-        let deadline = ContinuousClock.now + limit
-        return try connection.withLock { kept throws(PostgresFailure) in
-            if let present = kept {
-                present.deadline = deadline
-                do throws(PostgresFailure) { return try present.ask(statements) } catch {
-                    guard error.kind == .unreachable || error.isShutdown else {
-                        if error.kind == .late { kept = nil }
-                        throw error
-                    }
-                }
-            }
-            kept = nil
-            let fresh = try PostgresConnection(try place(), until: deadline)
-            let rows = try fresh.ask(statements)
-            kept = fresh
-            return rows
-        }
+        try connection.use(within: limit) { connection throws(PostgresFailure) in try connection.ask(statements) }
     }
 }
 
@@ -137,10 +150,4 @@ extension PostgresFailure {
 
     /// Whether the server answers, but not in the time that it had: something there is in the way.
     package var isHeldUp: Bool { kind == .refused(state: "57014") }
-
-    /// The server or a person has ended the connection (class 57P).
-    fileprivate var isShutdown: Bool {
-        guard case .refused(let state) = kind else { return false }
-        return state.hasPrefix("57P")
-    }
 }

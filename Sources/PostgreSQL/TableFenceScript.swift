@@ -17,6 +17,9 @@ enum TableFenceScript {
     static let installedVersion =
         "coalesce(substring((SELECT prosrc FROM pg_proc WHERE oid = to_regproc('holdfast.require_lease')) FROM 'Version (\\d+)')::int, 1)"
 
+    /// A setting of a database, which names the application whose agents on the server's host operate its fence beside that of the ports.
+    static let marker = "holdfast.fence"
+
     /// Begins each transaction that changes the fence. The application's writes must not wait for it for longer.
     static let start = "SET TRANSACTION READ WRITE; SET LOCAL lock_timeout = '2s'"
 

@@ -92,6 +92,29 @@ package struct TableFenceSetup: Sendable {
         _ = try connection.ask(
             "\(TableFenceScript.start); SET LOCAL lock_timeout = '10s'; DROP SCHEMA IF EXISTS holdfast CASCADE"
         )
+        // Last: agents that no longer find the mark open the fence no more.
+        let row = try connection.ask("SELECT nullif(current_setting('\(TableFenceScript.marker)', true), '') AS mark").first
+        guard row?.text("mark") != nil else { return }
+        try Self.run("'ALTER DATABASE %I RESET \(TableFenceScript.marker)', current_database()", on: connection)
+    }
+
+    /// Marks the database, so that the agents on its server's host operate its fence beside that of the ports. Only a superuser may.
+    ///
+    /// - Parameters:
+    ///   - application: whose fence it has.
+    ///   - role: the agents' role, which has to connect to it.
+    /// - Throws: why it is not marked.
+    package func mark(for application: ApplicationID, operatedBy role: String) throws(PostgresFailure) {
+        let connection = try PostgresConnection(place, until: .now + Self.patience)
+        let (name, role) = (TableFenceScript.quoted(application.rawValue), TableFenceScript.quoted(role))
+        try Self.run("'GRANT CONNECT ON DATABASE %I TO %I', current_database(), \(role)", on: connection)
+        try Self.run("'ALTER DATABASE %I SET \(TableFenceScript.marker) = %L', current_database(), \(name)", on: connection)
+    }
+
+    /// Runs the statement that `format` makes of these arguments.
+    private static func run(_ arguments: String, on connection: PostgresConnection) throws(PostgresFailure) {
+        let statement = try connection.ask("SELECT format(\(arguments)) AS statement").first?.text("statement") ?? ""
+        _ = try connection.ask("\(TableFenceScript.start); \(statement)")
     }
 
     /// What a dump of a part of the database needs before it is restored.
@@ -131,16 +154,21 @@ package struct TableFenceSetup: Sendable {
 
         package var isInstalled: Bool { application != nil }
 
-        /// What it does not cover, in words, with the command that helps.
+        /// Ordinary writes that it does not refuse, in words, with the command that helps.
+        package var uncoveredWrites: [String] {
+            guard isInstalled else { return [] }
+            return (isCurrent ? [] : ["an earlier release has installed it, and some commits get around it: \(again)"])
+                + (tablesWithout.isEmpty ? [] : ["writes are not refused in \(Self.some(of: tablesWithout)): \(again)"])
+        }
+
+        private var again: String { "run holdfast-agent fence install \(application ?? "")" }
+
+        /// The same, and all else that its operators should know.
         package var gaps: [String] {
-            guard let application else { return [] }
-            let again = "run holdfast-agent fence install \(application)"
-            var gaps =
-                tablesWithout.isEmpty ? [] : ["writes are not refused in \(Self.some(of: tablesWithout)): \(again)"]
+            guard isInstalled else { return [] }
+            var gaps = uncoveredWrites
             if !coversNewTables { gaps.append("new tables are not covered until the fence is installed again") }
-            guard isCurrent else {
-                return ["an earlier release has installed it, and some commits get around it: \(again)"] + gaps
-            }
+            guard isCurrent else { return gaps }
             if !tablesWithGaps.isEmpty {
                 let tables = Self.some(of: tablesWithGaps)
                 gaps.append("writes with session_replication_role = replica are not refused in \(tables): \(again)")

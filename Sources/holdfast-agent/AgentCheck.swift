@@ -1,3 +1,4 @@
+import AgentAdapters
 import CloudServices
 import ConfigurationFile
 import Domain
@@ -114,7 +115,11 @@ struct AgentCheck {
         for (application, definition) in (file.fencing.fences ?? [:]).sorted(by: { $0.key < $1.key }) {
             await report.add { () async throws(PortError) in
                 let fence = try definition.makeFence(for: application, supervision: supervision, log: quiet)
-                return await definition.findings(of: fence, in: environment)
+                let findings = await definition.findings(of: fence, in: environment)
+                guard definition.closesPorts else { return findings }
+                let databases = (try? file.databaseDefinitions) ?? [:]
+                let audit = FenceAudit(of: fence, definition, databases: databases, environment: environment)
+                return await findings + audit.findings(at: "fences.\(application)")
             }
         }
         await report.add { () throws(PortError) in

@@ -32,11 +32,12 @@ actor AgentReload {
     /// Of the agent's own hooks, and of the commands in its file.
     private var hookDefects: [HookName: String] = [:]
     private var commandDefects: [HookName: String] = [:]
-    private var gaps: [ApplicationID: String] = [:]
+    private var audits: [ApplicationID: FenceAudit]?
+    private var findings: [ApplicationID: FenceAudit.Findings] = [:]
     private var databases: [DatabaseDescription] = []
     private var supplyWatch = SupplyWatch()
     private var shortages: [Shortage] = []
-    /// When hooks and fences are looked at again.
+    /// When hooks are looked at again.
     private var nextLook = ContinuousClock.now
     private let path: String
     private let parts: Parts
@@ -94,9 +95,10 @@ actor AgentReload {
         parts.hooks.adopt(equipment.hooks)
         fences += added
         self.equipment = equipment
-        nextLook = .now
+        (nextLook, audits) = (.now, nil)
         introduce()
-        await parts.agent.adopt(checks: equipment.checks.knowing(parts.status), fences: added)
+        let promotions = equipment.promotions(behind: newer.fencing.fences ?? [:])
+        await parts.agent.adopt(checks: equipment.checks.knowing(parts.status), fences: added, promotions: promotions)
         equipment.reportDefects(to: logger)
         logger.reportDefects(of: added)
         logger.notice("configuration reloaded", metadata: ["new_fences": "\(added.map(\.description.application))"])
@@ -111,10 +113,54 @@ actor AgentReload {
     func keepFencesKnown() async throws {
         while true {
             // A person may just have saved the file of a hook, with an editor of Windows.
-            commandDefects = equipment.defectsOfCommands
+            commandDefects = await OwnThread.run { [equipment] in equipment.defectsOfCommands }
             try await Task.sleep(for: .seconds(5))
             introduce()
         }
+    }
+
+    /// Tells them who can bypass a fence, and of a server that has committed behind one.
+    func keepFencesVerified() async throws {
+        while true {
+            let audits = audits ?? makeAudits()
+            self.audits = audits
+            await withTaskGroup(of: (ApplicationID, FenceAudit.Findings).self) { group in
+                for (application, audit) in audits {
+                    group.addTask {
+                        let found = await audit.run()
+                        return (application, found)
+                    }
+                }
+                for await (application, found) in group { take(found, of: application) }
+            }
+            // At uneven times, so that a job with a fixed period is not always missed.
+            try await Task.sleep(for: audits.isEmpty ? .seconds(2) : .milliseconds(Int.random(in: 300...700)))
+        }
+    }
+
+    private func makeAudits() -> [ApplicationID: FenceAudit] {
+        let guarding = FenceAudit.Guarding(present.fencing.directories, parts.status, log: logger)
+        return fences.reduce(into: [:]) { audits, fence in
+            let application = fence.description.application
+            audits[application] = present.fencing.fences?[application].map {
+                FenceAudit(of: fence, $0, databases: equipment.databases, environment: equipment.environment, guarding: guarding)
+            }
+        }
+    }
+
+    private func take(_ newer: FenceAudit.Findings, of application: ApplicationID) {
+        let older = findings[application] ?? FenceAudit.Findings()
+        var found = newer
+        found.breach = newer.breach ?? older.breach
+        guard found != older else { return }
+        findings[application] = found
+        let metadata = { (reason: String) -> Logger.Metadata in ["application": "\(application)", "reason": "\(reason)"] }
+        for gap in found.gaps where !older.gaps.contains(gap) { logger.error("clients can get around a fence", metadata: metadata(gap)) }
+        for reason in found.blindSpots where !older.blindSpots.contains(reason) {
+            logger.warning("a fence cannot be verified", metadata: metadata(reason))
+        }
+        if let breach = found.breach, breach != older.breach { logger.critical("split brain", metadata: metadata(breach.summary)) }
+        introduce()
     }
 
     /// Tells them which databases take writes. A move has succeeded only when those of its target do.
@@ -146,22 +192,14 @@ actor AgentReload {
         }
     }
 
-    /// Tells them what people have to correct: hooks that may lack a right or a replica, and ways around fences.
+    /// Tells them what people have to correct: hooks that may lack a right or a replica.
     func keepDefectsKnown() async throws {
         while true {
             if ContinuousClock.now >= nextLook {
                 nextLook = .now + .seconds(1800)
                 hookDefects = await equipment.findDefectsOfOwnHooks()
-                let found = await equipment.findGaps(in: present.fencing.fences ?? [:], known: gaps)
-                for (application, gap) in found where gaps[application] != gap {
-                    logger.error(
-                        "clients can get around a fence",
-                        metadata: ["application": "\(application)", "reason": "\(gap)"]
-                    )
-                }
-                gaps = found
                 // A person may be about to remove the cause, and planned moves are refused until it is known to be gone.
-                if !hookDefects.isEmpty || !gaps.isEmpty { nextLook = min(nextLook, .now + .seconds(10)) }
+                if !hookDefects.isEmpty { nextLook = min(nextLook, .now + .seconds(10)) }
                 introduce()
             }
             try await Task.sleep(for: .seconds(5))
@@ -177,7 +215,8 @@ actor AgentReload {
         changed.hooks = parts.hooks.hooks
         changed.fences = fences.map { fence in
             var description = fence.description
-            description.gap = gaps[description.application]
+            let found = findings[description.application]
+            (description.gap, description.breach) = (found?.summaryOfGaps, found?.breach)
             return description
         }
         let defects = commandDefects.merging(hookDefects) { $1 }.sorted { $0.key < $1.key }.prefix(Self.mostDefects)

@@ -11,7 +11,8 @@ struct Equipment {
     let hooks: [HookName: HookDefinition]
     let checks: LocalCheckRunner
     let supplies: HostSupplies
-    private let databases: [DatabaseName: DatabaseDefinition]
+    let environment = ProcessInfo.processInfo.environment
+    let databases: [DatabaseName: DatabaseDefinition]
     private let parameters: [ParameterName: ParameterDefinition]
     private let services: [ServiceName: ServiceDefinition]
 
@@ -37,7 +38,6 @@ struct Equipment {
                 services: services
             )
         ) { first, _ in first }
-        let environment = ProcessInfo.processInfo.environment
         supplies = HostSupplies(of: file.fencing.directories, databases: databases, environment: environment)
         checks = LocalCheckRunner(
             hooks: hooks,
@@ -55,32 +55,25 @@ struct Equipment {
             databases: databases,
             parameters: parameters,
             services: services,
-            in: ProcessInfo.processInfo.environment
+            in: environment
         )
     }
 
     /// Hooks whose command cannot start now, as their files show.
     var defectsOfCommands: [HookName: String] {
-        hooks.compactMapValues { $0.defect(in: ProcessInfo.processInfo.environment) }
+        hooks.compactMapValues { $0.defect(in: environment) }
     }
 
-    /// How clients can get around fences of this host, by application. What a server does not tell now is as it was known before.
-    func findGaps(
-        in fences: [ApplicationID: FenceDefinition],
-        known: [ApplicationID: String]
-    ) async -> [ApplicationID: String] {
-        var gaps: [ApplicationID: String] = [:]
-        for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
-            do {
-                let gap = try await database.gap(in: fences, of: name, in: ProcessInfo.processInfo.environment)
-                if let gap { gaps[gap.application] = gap.reason }
-            } catch {
-                if let application = database.server?.application {
-                    gaps[application] = gaps[application] ?? known[application]
-                }
-            }
+    /// For each application, the hooks of promotions that its fence stays closed for.
+    func promotions(behind fences: [ApplicationID: FenceDefinition]) -> [ApplicationID: Set<HookName>] {
+        var promotions: [ApplicationID: Set<HookName>] = [:]
+        for (name, database) in databases {
+            guard let application = database.server?.application, let fence = fences[application],
+                database.isPromoted(behind: fence, named: name, in: environment)
+            else { continue }
+            promotions[application, default: []].insert(DatabaseAction.promote.hook(for: name))
         }
-        return gaps
+        return promotions
     }
 
     /// What each database of the file is like now, by a write.
@@ -97,7 +90,7 @@ struct Equipment {
     /// Logs what this host lacks of it.
     func reportDefects(to logger: Logger) {
         for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
-            for defect in database.defects(of: name, in: ProcessInfo.processInfo.environment) {
+            for defect in database.defects(of: name, in: environment) {
                 logger.warning("\(defect)")
             }
         }

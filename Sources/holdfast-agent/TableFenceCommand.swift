@@ -1,8 +1,5 @@
 import ArgumentParser
-import ConfigurationFile
 import Domain
-import FoundationEssentials
-import Host
 import Ports
 import PostgreSQL
 
@@ -12,8 +9,9 @@ struct TableFenceCommand: AsyncParsableCommand {
         commandName: "fence",
         abstract: "Installs, shows and removes the fence in an application's database.",
         discussion: """
-            For fences of kind postgres in agent.yaml. Such a fence refuses writes to the tables while the region of the agents \
-            does not hold the write lease. Standbys get it from their primary.
+            Such a fence refuses writes to the tables while the region of the agents does not hold the write lease. Standbys get it from \
+            their primary. It is all of a fence of kind postgres. Beside an nftables fence it covers clients on the Unix socket: run these \
+            commands as root on the primary's host then, and change nothing in agent.yaml.
             """,
         subcommands: [InstallFenceCommand.self, FenceStatusCommand.self, RemoveFenceCommand.self]
     )
@@ -25,14 +23,14 @@ struct InstallFenceCommand: AsyncParsableCommand {
         abstract: "Puts the fence into the database, adds it to tables that lack it, or brings it up to date.",
         discussion: """
             Run it on the primary, before agents use the fence, and after each update of Holdfast. Writes go on until an agent has \
-            started with it.
+            started with it. Beside an nftables fence and without --database, it chooses the databases that are used by the Unix socket.
             """
     )
 
     @OptionGroup var database: FencedDatabase
 
     func run() async throws {
-        let setup = TableFenceSetup(at: try database.ownerPlace())
+        if let server = try database.serverBehindPorts() { return try install(on: server) }
         let (agents, owner) = (
             try TableFenceSetup.login(of: try database.agentsPlace()),
             try TableFenceSetup.login(of: try database.ownerPlace())
@@ -41,14 +39,35 @@ struct InstallFenceCommand: AsyncParsableCommand {
             let message = "agents log in to the database \(agents.database), and the owner to \(owner.database)"
             throw PortError(.rejected, "\(message): name that of the application in both files")
         }
+        let setup = TableFenceSetup(at: try database.ownerPlace())
+        try install(by: setup, as: owner.role, for: agents.role)
+        try FenceStatusCommand.show(try setup.look(), of: database.application)
+    }
+
+    private func install(on server: PortFencedServer) throws {
+        guard !server.isStandby else { throw PortError(.rejected, "this server is a standby: run this on the primary's host") }
+        let names =
+            database.names.isEmpty
+            ? Set(server.marked + (try SocketClients(at: server.superuser.text).databases())).sorted() : database.names
+        if names.isEmpty { print("no database is used by the Unix socket, so none needs the fence") }
+        for name in names {
+            print("database \(name):")
+            let setup = server.setup(in: name)
+            // Only a marked one is opened by agents; until their first order it refuses nothing.
+            try install(by: setup, as: "the superuser", for: server.agentRole)
+            try setup.mark(for: database.application, operatedBy: server.agentRole)
+            try FenceStatusCommand.show(try setup.look(), of: database.application)
+        }
+    }
+
+    private func install(by setup: TableFenceSetup, as owner: String, for agents: String) throws {
         do throws(PostgresFailure) {
-            try setup.install(for: database.application, operatedBy: agents.role) { print("warning: \($0)") }
+            try setup.install(for: database.application, operatedBy: agents) { print("warning: \($0)") }
         } catch {
             guard error.kind == .refused(state: "42501") else { throw error }
-            throw PortError(.rejected, "\(owner.role): \(error.message); name such a role with --owner-dsn-file FILE")
+            throw PortError(.rejected, "\(owner): \(error.message); name such a role with --owner-dsn-file FILE")
         }
         print("run this before you restore a dump of some schemas or tables: \(TableFenceSetup.beforeRestoring)")
-        try FenceStatusCommand.show(try setup.look(), of: database.application)
     }
 }
 
@@ -61,7 +80,7 @@ struct FenceStatusCommand: AsyncParsableCommand {
     @OptionGroup var database: FencedDatabase
 
     func run() async throws {
-        try Self.show(try TableFenceSetup(at: try database.ownerPlace()).look(), of: database.application)
+        for setup in try database.setups() { try Self.show(try setup.look(), of: database.application) }
     }
 
     /// - Throws: with exit code 1 where the fence does not cover everything.
@@ -89,44 +108,15 @@ struct RemoveFenceCommand: AsyncParsableCommand {
         commandName: "remove",
         abstract: "Removes the fence from the database; nothing refuses writes there any more.",
         discussion: """
-            First remove the fence from agent.yaml on all hosts, and restart their agents. Then name the owner's file here.
+            For a fence of kind postgres, first remove it from agent.yaml on all hosts, and restart their agents. Then name the owner's \
+            file here.
             """
     )
 
     @OptionGroup var database: FencedDatabase
 
     func run() async throws {
-        try TableFenceSetup(at: try database.ownerPlace()).remove()
+        for setup in try database.setups() { try setup.remove() }
         print("removed")
     }
 }
-
-/// Which database, and by which role.
-struct FencedDatabase: ParsableArguments {
-    @Argument(help: "The application, as in fences: of the configuration file.")
-    var application: ApplicationID
-
-    @Option(help: "A file with the connection string of a role that owns the tables. Default: that of agents.")
-    var ownerDsnFile: String?
-
-    @Option(help: "The configuration file.")
-    var config = AgentConfiguration.usualPath
-
-    func agentsPlace() throws -> String {
-        let definition = try AgentConfiguration.read(config) { $0.fencing.fences?[application] }
-        if let place = try definition?.connectionString(for: application) { return place }
-        let remedy = "add one, or name the owner's file with --owner-dsn-file"
-        throw PortError(.rejected, "\(config) has no fence for \(application) with kind: postgres; \(remedy)")
-    }
-
-    /// Of the tables' owner. It may be known where agent.yaml no longer has the fence.
-    func ownerPlace() throws -> String {
-        guard let ownerDsnFile else { return try agentsPlace() }
-        guard let text = TextFile.value(ownerDsnFile) else {
-            throw PortError(.rejected, "\(ownerDsnFile) cannot be read")
-        }
-        return text
-    }
-}
-
-extension ApplicationID: ExpressibleByArgument {}

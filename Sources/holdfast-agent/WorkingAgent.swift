@@ -59,12 +59,15 @@ struct WorkingAgent {
         )
         let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
         logger.warn(of: tls)
+        // Reports, grants and timers pass through this thread alone, so that a lease is renewed however busy the others are.
+        let leaseThread = PriorityThread(named: "hf-lease")
         let client = AgentClient(
             AgentClient.Configuration(cluster: identity.cluster, controllers: try file.controllerAddresses),
             tls: tls,
             clock: SystemTime(),
             random: SystemRandomNumberGenerator(),
             logger: logger,
+            on: leaseThread.loop,
             hello: hello
         )
         let status = StatusServer { tls.current.certificate?.notAfter }
@@ -74,14 +77,16 @@ struct WorkingAgent {
             region: identity.region,
             recollection: recollection,
             ports: AgentPorts(
-                time: SystemTime(),
+                time: leaseThread,
                 link: client,
                 checks: equipment.checks.knowing(status),
                 fences: fences,
                 hooks: hooks,
                 memory: memory,
                 status: status,
-                supervisor: manager
+                supervisor: manager,
+                promotions: equipment.promotions(behind: file.fencing.fences ?? [:]),
+                workExecutor: globalConcurrentExecutor
             ),
             logger: logger
         )
@@ -98,9 +103,10 @@ struct WorkingAgent {
         client.connect()
         try await untilStopped(
             run: {
-                async let _ = ProgramText.releaseAfterStart()
+                async let _ = ProgramText.settleAfterStart()
                 try await withThrowingTaskGroup(of: Void.self) { group in
-                    group.addTask { try await agent.run() }
+                    group.addTask(executorPreference: leaseThread) { try await agent.run() }
+                    group.addTask { try await reload.keepFencesVerified() }
                     group.addTask { try await reload.keepFencesKnown() }
                     group.addTask { try await reload.keepDefectsKnown() }
                     group.addTask { try await reload.keepDatabasesKnown() }

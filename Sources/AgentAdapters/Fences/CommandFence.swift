@@ -89,10 +89,10 @@ package actor CommandFence: Fence {
 
     /// Runs the extending command, if there is one. A deadline that comes while a command runs is skipped; the next one
     /// is passed on.
-    package func extend(until deadline: Instant) async -> Bool {
-        guard isOpen, clock.instant < deadline else { return false }
-        guard let extend = definition.extend, lifting == nil else { return true }
-        return await lift(extend.words, "extend", until: deadline)
+    package func extend(until deadline: Instant) async -> Renewal {
+        guard isOpen, clock.instant < deadline else { return .failed }
+        guard let extend = definition.extend, lifting == nil else { return .inTime }
+        return await lift(extend.words, "extend", until: deadline) ? .inTime : .failed
     }
 
     package nonisolated var closesAgainEvery: Duration { Self.usualClosesAgainEvery }

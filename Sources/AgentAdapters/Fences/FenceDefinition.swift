@@ -24,6 +24,8 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     /// nftables: the addresses, or prefixes, of servers that copy the guarded one. They always reach it, so that they
     /// get the last writes too. It must allow them nothing but copying.
     var standbys: [String]?
+    /// nftables: roles, addresses or prefixes whose sessions are not reported as bypassing the fence.
+    var ignoredClients: [String]?
     /// command: ends writing; exit code 0 means that writes are impossible.
     var close: ConfiguredCommand?
     /// command: allows writing; exit code 0 means that writes are possible.
@@ -34,7 +36,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     var user: String?
     /// postgres: the file with the connection string of the database whose tables are guarded.
     var dsnFile: ConfiguredPath?
-    /// How long each command, one run of nft, or one order to the database may take.
+    /// How long each command, one renewal in the kernel, or one order to the database may take.
     var limit: ConfiguredDuration?
     /// command: what ends writing when `close` fails or hangs.
     var hardStop: HardStopDefinition?
@@ -42,12 +44,16 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     private enum CodingKeys: String, CodingKey {
         case kind, ports, addresses, standbys, close, open, extend, user, limit
         case dsnFile = "dsn_file"
+        case ignoredClients = "ignore_clients"
         case fenceTimeout = "fence_timeout"
         case hardStop = "hard_stop"
     }
 
     /// Whether an agent that hangs or dies leaves it open unless a supervisor acts.
     package var needsSupervision: Bool { kind == .command }
+
+    /// Whether it closes ports in the packet filter.
+    package var closesPorts: Bool { kind == .nftables }
 
     /// The connection string of the database that it guards; `nil` for other kinds.
     ///
@@ -93,7 +99,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
                 let other = "or write kind: command for a fence of commands"
                 throw PortError(.rejected, "fences.\(application).ports: name the TCP ports to guard, \(other)")
             }
-            return NFTablesFence(self, for: application, log: log)
+            return LayeredFence(NFTablesFence(self, for: application, log: log), log: log)
         case .command: return try CommandFence(self, for: application, supervision: supervision, log: log)
         }
     }
@@ -112,6 +118,7 @@ extension FenceDefinition {
             ports: try values.decodeIfPresent([UInt16].self, forKey: .ports),
             addresses: try values.decodeIfPresent([String].self, forKey: .addresses),
             standbys: try values.decodeIfPresent([String].self, forKey: .standbys),
+            ignoredClients: try values.decodeIfPresent([String].self, forKey: .ignoredClients),
             close: try values.decodeIfPresent(ConfiguredCommand.self, forKey: .close),
             open: try values.decodeIfPresent(ConfiguredCommand.self, forKey: .open),
             extend: try values.decodeIfPresent(ConfiguredCommand.self, forKey: .extend),

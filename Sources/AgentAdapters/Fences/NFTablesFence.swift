@@ -1,201 +1,186 @@
 import Domain
 import Host
 import Logging
+import NFTables
 import Ports
+import PostgreSQL
+import Synchronization
 
 /// A fence in the kernel's packet filter. Its permission expires by itself, even when the agent is dead or hangs.
 ///
-/// It cuts the network only. Unix sockets and local jobs are not covered, and a server may still carry out what it
-/// received before the cut, but no client gets the result. Flushing the whole ruleset (`systemctl reload nftables`)
-/// opens the fence. Every call restores it, so it is open for ``closesAgainEvery`` at most while it should be closed.
-/// Kernel timers stand still while the host is suspended, so call ``close()`` at once on resume.
+/// It cuts the network only: a server may still carry out what it received before the cut, but no client gets the result. Flushing the
+/// whole ruleset (`systemctl reload nftables`) opens the fence. Every call restores it, so it is open for ``closesAgainEvery`` at most
+/// while it should be closed. Kernel timers stand still while the host is suspended, so call ``close()`` at once on resume.
 package actor NFTablesFence: Fence {
-    package nonisolated let description: FenceDescription
-
-    private let ruleset: NFTablesRuleset
-    private let program: [String]
-    private let limits: CommandLimits
+    nonisolated let ruleset: NFTablesRuleset
+    private nonisolated let filter: FilterThread
+    private nonisolated let kernel: Kernel
+    private nonisolated let settled: FenceDescription
+    private let limit: Duration
     private let clock = SystemTime()
     private let log: Logger
-    /// The running nft command. There is one at a time, and a close ends the one in its way.
-    private var working: CommandRun?
     private var closings = 0
-    private var closesAtWork = 0
-    /// Runs that were killed but still exist: they may still grant the permission.
-    private var stragglers: [CommandRun] = []
-    /// When the permission ends that the kernel is known to have; `nil` once a close has begun.
-    private var permittedUntil: Instant?
+    /// When the permission ends that the kernel is known to have.
+    private var permittedUntil = Instant.boot
+
+    private final class Kernel: Sendable {
+        /// Only the filter's thread uses it.
+        let tables: Mutex<InstalledRuleset>
+        /// Why the fence cannot be closed.
+        let defect = Mutex<String?>(nil)
+
+        init(_ ruleset: NFTablesRuleset) { tables = Mutex(InstalledRuleset(ruleset)) }
+    }
 
     /// - Parameters:
     ///   - definition: a fence of that kind.
     ///   - application: the application whose writes it stops.
-    ///   - program: the nft command. A prefix can choose another network namespace.
-    ///   - starting: how long starting nft may take in addition to its limit.
+    ///   - filter: the packet filter of the network namespace to guard.
     ///   - log: the log.
-    init(
-        _ definition: FenceDefinition,
-        for application: ApplicationID,
-        by program: [String] = ["nft"],
-        starting: Duration = CommandLimits.promptStart,
-        log: Logger
-    ) {
-        self.program = program
+    init(_ definition: FenceDefinition, for application: ApplicationID, in filter: FilterThread = .host, log: Logger) {
+        self.filter = filter
         self.log = log
-        limits = CommandLimits(timeout: definition.limit?.value ?? .milliseconds(400), starting: starting)
+        limit = max(definition.limit?.value ?? .milliseconds(400), PacketFilter.tick)
         ruleset = NFTablesRuleset(
             application: application,
             ports: definition.ports ?? [],
             addresses: definition.addresses ?? [],
             standbys: definition.standbys ?? []
         )
+        kernel = Kernel(ruleset)
         let bound = FenceBound(
-            selfExpiring: [
-                FenceBound.Part("nft limit", limits.bound),
-                FenceBound.Part("kernel timer", Self.timerPrecision),
-            ],
+            // The two halves of a renewal each have a timeout.
+            selfExpiring: [FenceBound.Part("limit", limit), FenceBound.Part("kernel timers", PacketFilter.tick * 2)],
             limit: definition.fenceTimeout.value
         )
-        description = FenceDescription(
+        let named = definition.addresses ?? []
+        settled = FenceDescription(
             application: application,
             kind: Self.kind,
             bound: bound.total,
             defect: ruleset.defect ?? bound.defect,
             ports: ruleset.ports,
-            addresses: ruleset.addresses.isEmpty
-                ? HostAddresses.all.sorted().prefix(Self.mostAddresses).map(\.self) : ruleset.addresses,
+            addresses: named.isEmpty ? HostAddresses.all.sorted().prefix(Self.mostAddresses).map(\.self) : named,
             hasStandbys: !ruleset.standbys.isEmpty
         )
     }
 
+    package nonisolated var description: FenceDescription {
+        var description = settled
+        description.defect = settled.defect ?? kernel.defect.withLock { $0 }
+        return description
+    }
+
+    // MARK: Closing
+
     /// Removes the permission at once, restores the table if it is gone, and tries until that succeeds.
     package func close() async {
-        closings += 1
-        closesAtWork += 1
-        defer { closesAtWork -= 1 }
-        working?.stop()
-        while await !cut() { await OwnThread.pause(Self.pauseBetweenTries) }
+        var failures = 0
+        while case .failure(let failure) = await cut() {
+            failures += 1
+            if failures == Self.failuresOfDefect {
+                kernel.defect.withLock { $0 = "the kernel does not install it: \(failure)" }
+                complain(of: failure.description)
+            }
+            await OwnThread.pause(Self.pauseBetweenTries)
+        }
+        kernel.defect.withLock { $0 = nil }
     }
 
-    package func open(until deadline: Instant) async -> Bool { await lift(until: deadline) }
+    package nonisolated var closesAgainEvery: Duration { .seconds(5) }
 
-    /// Renews the rules with the permission: without the rules there is no fence.
-    package func extend(until deadline: Instant) async -> Bool { await lift(until: deadline) }
-
-    package nonisolated var closesAgainEvery: Duration { Self.usualClosesAgainEvery }
-
-    /// Compares the table with its state after the last close. Any difference means that it was changed by hand.
+    /// Compares the tables with their state after the last close. Any difference means that they were changed by hand.
     package func closeAgain() async -> ClosedAgain {
-        guard closesAtWork == 0 else { return .wasClosed }
-        let found = await listing()
+        switch await cut() {
+        case .success(let wasClosed): return wasClosed == false ? .wasOpen : .wasClosed
+        case .failure(let failure):
+            complain(of: failure.description)
+            return .failed
+        }
+    }
+
+    private func cut() async -> Result<Bool?, FilterFailure> {
         closings += 1
-        closesAtWork += 1
-        working?.stop()
-        let isCut = await cut()
-        closesAtWork -= 1
-        guard isCut else { return .failed }
-        guard let found, let closed = await listing() else { return .wasClosed }
-        return found == closed ? .wasClosed : .wasOpen
-    }
-
-    enum Trial: Equatable {
-        case passed
-        /// It passes when it has more time than the fence gives it.
-        case slow(limit: Duration)
-        case failed(String)
-    }
-
-    /// Whether nft would install the fence. It is only asked, and changes nothing.
-    func tryInstallation() async -> Trial {
-        let command = Command(program + ["--check", "-f", "-"], input: ruleset.installation)
-        if await CommandRun(command, limits: limits).runQuietly().0 == .exited(0) { return .passed }
-        // A busy moment of the host is no defect of the fence.
-        let patient = CommandLimits(timeout: limits.timeout + .seconds(10), starting: CommandLimits.patientStart)
-        let (end, lastWords) = await CommandRun(command, limits: patient).runQuietly()
-        return end == .exited(0) ? .slow(limit: limits.timeout) : .failed(end.summary(with: lastWords))
-    }
-
-    private func lift(until deadline: Instant) async -> Bool {
-        guard closesAtWork == 0 else { return false }
-        let closingsBefore = closings
-        await takeTurn()
-        guard closings == closingsBefore, clock.instant < deadline else { return false }
-        var end = await permit(until: deadline)
-        // The run is gone, so any permission that it granted ends within the bound.
-        if end != .exited(0), closings == closingsBefore, stragglers.isEmpty { end = await permit(until: deadline) }
-        guard closings == closingsBefore else { return false }
-        if end == .exited(0) { permittedUntil = deadline }
-        // A busy host must not cut off clients while the earlier permission lasts: the next renewal may be in time.
-        let isOnlySlow = end == .timedOut && stragglers.isEmpty
-        if end == .exited(0) || isOnlySlow, let permittedUntil, clock.instant < permittedUntil,
-            permittedUntil <= deadline
-        {
-            return true
+        permittedUntil = .boot
+        return await filter.run { [kernel] filter throws(FilterFailure) in
+            try kernel.tables.withLock { tables throws(FilterFailure) in try tables.close(by: filter) }
         }
+    }
+
+    // MARK: Opening
+
+    package func open(until deadline: Instant) async -> Bool { await extend(until: deadline) != .failed }
+
+    /// A renewal that is late or refused is repeated while the earlier permission lasts: a busy host must not cut off clients.
+    package func extend(until deadline: Instant) async -> Renewal {
+        let (closingsBefore, limit) = (closings, limit)
+        let lastTry = min(deadline, max(permittedUntil, clock.instant + limit * 2))
+        var reason = "the lease has ended"
+        while clock.instant < lastTry {
+            let outcome = await filter.run { [kernel] filter throws(FilterFailure) in
+                try kernel.tables.withLock { tables throws(FilterFailure) in
+                    try tables.permit(until: deadline, within: limit, by: filter)
+                }
+            }
+            guard closings == closingsBefore else { return .failed }
+            switch outcome {
+            case .success(let hasLapsed?):
+                permittedUntil = deadline
+                return hasLapsed ? .afterLapse : .inTime
+            case .success(nil): reason = "the permission is not in effect as it was given"
+            case .failure(let failure):
+                reason = failure.isMissing ? "a renewal took longer than \(limit.text)" : failure.description
+            }
+            await OwnThread.pause(PacketFilter.tick)
+            guard closings == closingsBefore else { return .failed }
+        }
+        complain(of: reason)
         await close()
-        return false
+        return .failed
     }
 
-    private func permit(until deadline: Instant) async -> CommandEnd {
-        let rest = clock.instant.duration(to: deadline)
-        guard rest > .zero else { return .timedOut }
-        return await nft(ruleset.installation + ruleset.opening(for: rest))
-    }
+    // MARK: Measuring
 
-    /// Whether the permission is certainly removed, so that no run that was left behind can grant it again.
-    private func cut() async -> Bool {
-        permittedUntil = nil
-        stragglers.removeAll(where: \.isGone)
-        let mayComeBack = !stragglers.isEmpty
-        if await nft(ruleset.installation + ruleset.closing) == .exited(0) { return !mayComeBack }
-        // A table that the batch does not expect cannot be repaired in place.
-        return await nft(ruleset.replacement) == .exited(0) && !mayComeBack
-    }
-
-    /// The table as nft prints it, empty if there is none; `nil` if it cannot be read.
-    private func listing() async -> String? {
-        await takeTurn()
-        let run = CommandRun(Command(program + ["-f", "-"], input: ruleset.listing), limits: limits)
-        working = run
-        let printed = OutputTail(size: Self.longestListing)
-        let end = await run.run(output: { printed.append($0) })
-        working = nil
-        switch end {
-        case .exited(0): return printed.text
-        case .exited: return ""
-        case .signalled, .timedOut, .stopped, .notStarted, .leftBehind: return nil
+    /// For each client, whether its packets pass this fence's rules; `nil` where that cannot be told.
+    ///
+    /// - Parameter clients: each with a time at which it has sent a packet, or later.
+    /// - Returns: in the same order.
+    func hasSeen(_ clients: [(endpoint: ClientSession.Endpoint, activeAt: Instant)]) async -> [Bool?] {
+        var answers: [Bool?] = []
+        // One at a time, so that a renewal waits for one of them at most.
+        for (endpoint, activeAt) in clients {
+            let set = endpoint.address.octets.count == 4 ? NFTablesRuleset.clients4 : NFTablesRuleset.clients6
+            let key = TimedSet.key(of: endpoint.address, port: endpoint.port)
+            let answer = await filter.run { [kernel] filter throws(FilterFailure) in
+                try kernel.tables.withLock { tables throws(FilterFailure) in
+                    try tables.hasSeen(key, in: set, activeAt: activeAt, by: filter)
+                }
+            }
+            answers.append(try? answer.get())
         }
+        return answers
     }
 
-    private func nft(_ batch: String) async -> CommandEnd {
-        await takeTurn()
-        let run = CommandRun(Command(program + ["-f", "-"], input: batch), limits: limits)
-        working = run
-        let (end, lastWords) = await run.runQuietly()
-        working = nil
-        if !run.isGone { stragglers.append(run) }
-        if end == .exited(0) { return end }
+    /// Why the kernel would not install the fence; `nil` if it would. It is only asked, and changes nothing.
+    func tryInstallation() async -> FilterFailure? {
+        let changes = ruleset.removal(of: ruleset.inet) + ruleset.installation(of: ruleset.inet)
+        let outcome = await filter.run { filter throws(FilterFailure) in try filter.check(changes) }
+        guard case .failure(let failure) = outcome else { return nil }
+        return failure
+    }
+
+    private func complain(of reason: String) {
         log.error(
             "The packet filter did not take a change of the fence",
-            metadata: ["application": "\(ruleset.application)", "reason": "\(end.summary(with: lastWords))"]
+            metadata: ["application": "\(ruleset.application)", "reason": "\(reason)"]
         )
-        return end
     }
-
-    private func takeTurn() async {
-        while working != nil { await OwnThread.pause(Self.pauseForTurn) }
-    }
-
-    /// A few of very many are enough for advice.
-    private static let mostAddresses = 64
 
     static let kind = "nftables"
 
-    /// How late the kernel may end a permission: it checks its tick counter with every packet, and a tick is 10 ms at
-    /// most (HZ=100). Measured with HZ=250: 4 ms.
-    private static let timerPrecision = Duration.milliseconds(10)
-    private static let usualClosesAgainEvery = Duration.seconds(5)
-    /// Two thousand addresses take about as long.
-    private static let longestListing = 65_536
-    private static let pauseForTurn = Duration.milliseconds(2)
+    /// A few of very many are enough for advice.
+    private static let mostAddresses = 64
     private static let pauseBetweenTries = Duration.milliseconds(100)
+    /// A defect withholds grants, which a passing lack of memory should not.
+    private static let failuresOfDefect = 10
 }

@@ -1,124 +1,149 @@
 import Domain
-import NIOCore
+import NFTables
 
-/// The input for nft: a table for each application. The single element of its set, which has a timeout, is the
-/// permission.
+/// The tables of one application's fence. The single element of the set `lease`, which has a timeout, is the permission.
 ///
 /// Packets to a guarded port are checked as they arrive, packets from one as they leave, loopback included, before connection
 /// tracking and address translation, so it makes no difference whether a connection is established. Packets to an address that
 /// the fence names are checked again after translation: a published port leads to a container's address. A packet without
 /// permission is dropped and its sender gets a reset, so that clients do not hang; resets themselves pass, because
 /// they can only end a connection.
-struct NFTablesRuleset {
+///
+/// Frames between two ports of a bridge never reach the family `inet`, unless br_netfilter is loaded. So a fence that names
+/// addresses has a second table, of the family `bridge`. That family cannot send a reset on every kernel: it diverts a frame
+/// without permission to the host, where the first table rejects it.
+///
+/// The rules also record each client that they see. A session that they have not seen bypasses the fence.
+struct NFTablesRuleset: Sendable {
     let application: ApplicationID
     let ports: [UInt16]
-    let addresses: [String]
-    let standbys: [String]
+    let addresses: [AddressPrefix]
+    let standbys: [AddressPrefix]
+    /// Why the settings cannot be used; `nil` if they can.
+    let defect: String?
 
-    /// Why nft cannot use these settings; `nil` if it can.
-    var defect: String? {
-        guard application.isWellFormed else {
-            return "the name of the application cannot be used as the name of a table"
+    init(application: ApplicationID, ports: [UInt16], addresses: [String], standbys: [String]) {
+        self.application = application
+        self.ports = ports
+        self.addresses = addresses.compactMap(AddressPrefix.init)
+        self.standbys = standbys.compactMap(AddressPrefix.init)
+        defect =
+            if !application.isWellFormed {
+                "the name of the application cannot be used as the name of a table"
+            } else if ports.isEmpty {
+                "the fence guards no port"
+            } else {
+                (addresses + standbys).first { AddressPrefix($0) == nil }.map { "\($0) is not an IP address or a prefix" }
+            }
+    }
+
+    var inet: Table { Table(.inet, "holdfast_\(application)") }
+    var bridge: Table { Table(.bridge, inet.name) }
+    var tables: [Table] { addresses.isEmpty ? [inet] : [inet, bridge] }
+
+    static let lease = TimedSet("lease", key: .transport)
+    /// Has an element while a renewal may still take effect.
+    private static let renewal = TimedSet("renewal", key: .transport)
+    static let clients4 = TimedSet("clients4", key: .endpoint4)
+    static let clients6 = TimedSet("clients6", key: .endpoint6)
+    /// How long a client stays recorded after its last packet.
+    static let clientMemory = Duration.seconds(30)
+
+    // MARK: Transactions
+
+    /// Creates a table closed, or updates the rules of an existing one; the permission stays as it is.
+    func installation(of table: Table) -> [Change] {
+        let chains = table.family == .inet ? inetChains : bridgeChains
+        let sets = [Self.lease, Self.clients4, Self.clients6] + (table.family == .inet ? [Self.renewal] : [])
+        var changes: [Change] = [.addTable(table), .flushTable(table)]
+        changes += sets.map { .addSet($0, in: table) }
+        changes += chains.map { .addChain($0.name, $0.hook, in: table) }
+        return changes + chains.flatMap { chain in chain.rules.map { Change.addRule($0, to: chain.name, in: table) } }
+    }
+
+    /// Removes a table, whether it exists or not.
+    func removal(of table: Table) -> [Change] { [.addTable(table), .deleteTable(table)] }
+
+    /// Removes the permission, and voids a renewal that has begun.
+    func closing(of tables: [Table]) -> [Change] {
+        tables.map { .flushSet(Self.lease, in: $0) } + [.flushSet(Self.renewal, in: inet)]
+    }
+
+    /// The first half of a renewal: the second half is refused unless it comes within the limit.
+    func beginningOfRenewal(within limit: Duration) -> [Change] {
+        [.flushSet(Self.renewal, in: inet), .addElement(TimedSet.tcp, timeout: limit, to: Self.renewal, in: inet)]
+    }
+
+    /// The second half: grants the permission for this long.
+    ///
+    /// The kernel counts the timeout from the transaction, which may come arbitrarily late: the thread may be stopped, or wait for another
+    /// program's transaction. Deleting the element of the first half fails once that has expired. So a permission ends at most `limit`
+    /// later than meant, if `rest` was computed after the first half.
+    func endOfRenewal(for rest: Duration, of tables: [Table]) -> [Change] {
+        tables.flatMap { [.flushSet(Self.lease, in: $0), .addElement(TimedSet.tcp, timeout: rest, to: Self.lease, in: $0)] }
+            + [.deleteElement(TimedSet.tcp, from: Self.renewal, in: inet)]
+    }
+
+    // MARK: Rules
+
+    private struct Chain {
+        let name: String
+        var hook: Change.Hook?
+        let rules: [[RuleTerm]]
+    }
+
+    private var inetChains: [Chain] {
+        let toHost = ports.map { [RuleTerm.isLocal(.destination, true), .port(.destination, $0), .jump(Self.toServer)] }
+        let fromHost = ports.map { [RuleTerm.port(.source, $0), .jump(Self.fromServer)] }
+        // Answers of a container with its own address arrive here too, before they are routed on.
+        let named = rules(to: .destination) + rules(to: .source)
+        return [
+            Chain(name: "arriving", hook: .prerouting(priority: Self.raw), rules: addresses.isEmpty ? toHost : named),
+            Chain(name: "leaving", hook: .output(priority: Self.raw), rules: addresses.isEmpty ? fromHost : named),
+            Chain(name: "forwarded", hook: .forward(priority: 0), rules: rules(to: .destination)),
+            Chain(name: "redirected", hook: .output(priority: 0), rules: rules(to: .destination)),
+        ]
+            // Both hosts may name the same standbys, but no process of this host is one.
+            + gates(standbyIs: { [.isLocal($0, false)] }, refusal: .reset)
+    }
+
+    private var bridgeChains: [Chain] {
+        // The bridge also floods a diverted frame to its other ports.
+        let flooded = [RuleTerm.End.destination, .source].flatMap { end in
+            guarded(end).map { $0 + [.isBroadcast, .drop] }
         }
-        guard !ports.isEmpty else { return "the fence guards no port" }
-        if let bad = (addresses + standbys).first(where: { !Self.isAddress($0) }) {
-            return "\(bad) is not an IP address or a prefix"
+        return [
+            Chain(name: "arriving", hook: .prerouting(priority: Self.raw), rules: rules(to: .destination) + rules(to: .source)),
+            Chain(name: "forwarded", hook: .forward(priority: Self.raw), rules: flooded),
+        ] + gates(standbyIs: { _ in [] }, refusal: .divertToHost)
+    }
+
+    private func gates(standbyIs more: (RuleTerm.End) -> [RuleTerm], refusal: RuleTerm) -> [Chain] {
+        func exemptions(_ end: RuleTerm.End) -> [[RuleTerm]] { standbys.map { [.address(end, $0)] + more(end) + [.return] } }
+        let recording = [Self.clients4, Self.clients6].map { set in
+            [RuleTerm.isTCP, .recordSource(in: set, for: Self.clientMemory)]
         }
-        return nil
+        // Twice: before Linux 6.17 a lookup that races with a transaction can miss both the old element and the new one.
+        let permitted = [[RuleTerm]](repeating: [.protocolIn(Self.lease.name), .return], count: 2)
+        return [
+            Chain(name: Self.toServer, rules: exemptions(.source) + recording + [[.jump(Self.gate)]]),
+            Chain(name: Self.fromServer, rules: exemptions(.destination) + [[.jump(Self.gate)]]),
+            Chain(name: Self.gate, rules: [[.isReset, .return]] + permitted + [[refusal]]),
+        ]
     }
 
-    private static func isAddress(_ text: String) -> Bool {
-        let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-        guard let address = try? SocketAddress(ipAddress: String(parts[0]), port: 0) else { return false }
-        let longest = address.protocol == .inet6 ? 128 : 32
-        return parts.count == 1 || parts.count == 2 && UInt8(parts[1]).map { $0 <= longest } == true
+    /// For packets that have the guarded service at this end.
+    private func rules(to end: RuleTerm.End) -> [[RuleTerm]] {
+        guarded(end).map { $0 + [.jump(end == .destination ? Self.toServer : Self.fromServer)] }
     }
 
-    /// Creates the table closed, or updates the rules of an existing one; the permission stays as it is.
-    var installation: String {
-        let rules =
-            (gate.map { "add rule \(table) gate \($0)" }
-            + arriving.map { "add rule \(table) arriving \($0) jump gate" }
-            + leaving.map { "add rule \(table) leaving \($0) jump gate" }
-            + translated.flatMap { rule in
-                ["forwarded", "redirected"].map { "add rule \(table) \($0) \(rule) jump gate" }
-            }).joined(separator: "\n")
-        return """
-            add table \(table)
-            add set \(table) lease { type inet_proto; flags timeout; }
-            add chain \(table) gate
-            add chain \(table) arriving { type filter hook prerouting priority raw; policy accept; }
-            add chain \(table) leaving { type filter hook output priority raw; policy accept; }
-            add chain \(table) forwarded { type filter hook forward priority filter; policy accept; }
-            add chain \(table) redirected { type filter hook output priority filter; policy accept; }
-            flush chain \(table) arriving
-            flush chain \(table) leaving
-            flush chain \(table) forwarded
-            flush chain \(table) redirected
-            flush chain \(table) gate
-            \(rules)
-
-            """
+    private func guarded(_ end: RuleTerm.End) -> [[RuleTerm]] {
+        addresses.flatMap { address in ports.map { [.address(end, address), .port(end, $0)] } }
     }
 
-    /// Replaces the table with a closed one in a single step, regardless of any changes to it.
-    var replacement: String { "add table \(table)\ndelete table \(table)\n" + installation }
-
-    /// Prints the table.
-    var listing: String { "list table \(table)\n" }
-
-    /// Removes the permission.
-    var closing: String {
-        """
-        add element \(table) lease { tcp }
-        delete element \(table) lease { tcp }
-
-        """
-    }
-
-    /// Grants the permission for this long from now. Adding alone would not refresh an existing one.
-    func opening(for rest: Duration) -> String {
-        closing + "add element \(table) lease { tcp timeout \(max(rest.wholeMilliseconds, 1))ms }\n"
-    }
-
-    private var table: String { "inet holdfast_\(application)" }
-    private var portSet: String { "{ \(ports.map(String.init).joined(separator: ", ")) }" }
-
-    private var gate: [String] {
-        // Both hosts may name the same standbys, but no process of this host is one.
-        let copying = families(of: standbys).flatMap { family, set in
-            [
-                "\(family) saddr \(set) tcp dport \(portSet) fib saddr type != local return",
-                "\(family) daddr \(set) tcp sport \(portSet) fib daddr type != local return",
-            ]
-        }
-        return ["tcp flags rst return", "meta l4proto @lease return"] + copying
-            + ["meta l4proto tcp reject with tcp reset"]
-    }
-
-    private var arriving: [String] {
-        guard !addresses.isEmpty else { return ["fib daddr type local tcp dport \(portSet)"] }
-        // The second rule: answers of a container with its own address arrive here too, before they are routed on.
-        return families(of: addresses).flatMap {
-            ["\($0) daddr \($1) tcp dport \(portSet)", "\($0) saddr \($1) tcp sport \(portSet)"]
-        }
-    }
-
-    private var leaving: [String] {
-        guard !addresses.isEmpty else { return ["tcp sport \(portSet)"] }
-        return families(of: addresses).flatMap {
-            ["\($0) saddr \($1) tcp sport \(portSet)", "\($0) daddr \($1) tcp dport \(portSet)"]
-        }
-    }
-
-    private var translated: [String] {
-        families(of: addresses).map { "\($0) daddr \($1) tcp dport \(portSet)" }
-    }
-
-    /// The addresses as sets, by family.
-    private func families(of addresses: [String]) -> [(String, String)] {
-        let six = addresses.filter { $0.contains(":") }
-        let four = addresses.filter { !$0.contains(":") }
-        return [("ip", four), ("ip6", six)].filter { !$0.1.isEmpty }.map { ($0, "{ \($1.joined(separator: ", ")) }") }
-    }
+    private static let toServer = "to_server"
+    private static let fromServer = "from_server"
+    private static let gate = "gate"
+    /// The priority before connection tracking.
+    private static let raw: Int32 = -300
 }

@@ -19,7 +19,10 @@ package actor PostgresFence: Fence {
     }
 
     private let application: ApplicationID
+    private let place: @Sendable () throws(PostgresFailure) -> String
     private let tables: TableFence
+    /// Where it stands beside a fence of ports, how much earlier than that its permission ends, so that both keep the same bound.
+    private let lead: Duration?
     private let limit: Duration
     private let bound: FenceBound
     private let clock = SystemTime()
@@ -36,29 +39,51 @@ package actor PostgresFence: Fence {
     private var permitters: Set<Int64?> = []
     /// The end of what the database has certainly permitted.
     private var deliveredUntil = Instant.boot
+    /// The server that has permitted it; `nil` for a standby.
+    private var deliveredTo: Int64?
     private var isInTrouble = false
+    private var addressCheckedAt = Instant.boot
+    /// What it does not cover, and until when that is believed.
+    private var uncovered: (writes: [String], until: Instant)?
 
     /// - Parameters:
     ///   - definition: a fence of that kind.
     ///   - application: the application whose writes it stops.
     ///   - log: the log.
     init(_ definition: FenceDefinition, for application: ApplicationID, log: Logger) {
-        self.application = application
-        self.log = log
-        tables = TableFence { () throws(PostgresFailure) in
+        let place: @Sendable () throws(PostgresFailure) -> String = { () throws(PostgresFailure) in
             do throws(PortError) { return try definition.connectionString(for: application) ?? "" } catch {
                 throw PostgresFailure(.unusable, error.message)
             }
         }
-        limit = definition.limit?.value ?? .seconds(1)
-        bound = FenceBound(
-            selfExpiring: [
-                FenceBound.Part("commits under way", .milliseconds(500)),
-                FenceBound.Part("clock of the server", .milliseconds(500)),
-            ],
-            limit: definition.fenceTimeout.value
-        )
+        self.init(application, at: place, definition.limit?.value, within: definition.fenceTimeout.value, lead: nil, log)
     }
+
+    /// One that adds to a fence of ports (``LayeredFence``). Where it is missing from the database, it holds up nothing: the clients that
+    /// it was to cover are reported as a gap.
+    init(beside ports: FenceDescription, at place: @escaping @Sendable () throws(PostgresFailure) -> String, log: Logger) {
+        let own = FenceBound(selfExpiring: Self.parts, limit: ports.bound).total
+        self.init(ports.application, at: place, nil, within: own, lead: max(.zero, own - ports.bound), log)
+    }
+
+    private init(
+        _ application: ApplicationID,
+        at place: @escaping @Sendable () throws(PostgresFailure) -> String,
+        _ limit: Duration?,
+        within fenceTimeout: Duration,
+        lead: Duration?,
+        _ log: Logger
+    ) {
+        (self.application, self.place, self.lead, self.log) = (application, place, lead, log)
+        self.limit = limit ?? .seconds(1)
+        tables = TableFence(at: place)
+        bound = FenceBound(selfExpiring: Self.parts, limit: fenceTimeout)
+    }
+
+    private static let parts = [
+        FenceBound.Part("commits under way", .milliseconds(500)),
+        FenceBound.Part("clock of the server", .milliseconds(500)),
+    ]
 
     package nonisolated var description: FenceDescription {
         FenceDescription(
@@ -76,7 +101,7 @@ package actor PostgresFence: Fence {
         lastClosed = holder
         holder = Self.newHolder
         while await !isClosed() { await OwnThread.pause(Self.pauseBetweenTries) }
-        (lastDeadline, permitters) = (nil, [])
+        (lastDeadline, permitters, deliveredTo) = (nil, [], nil)
     }
 
     /// Tries to close it, and returns whether nothing can be written any more.
@@ -87,7 +112,7 @@ package actor PostgresFence: Fence {
         switch answer {
         case .success(let answer): return hasEnded || permitters.isSubset(of: [answer.server])
         // Where the fence is gone from the database, writes go on. Where it is held up, a commit that began in time has not ended.
-        case .failure(let failure): return hasEnded && !failure.missesFence && !failure.isHeldUp
+        case .failure(let failure): return hasEnded && (lead != nil || !failure.missesFence) && !failure.isHeldUp
         }
     }
 
@@ -96,9 +121,30 @@ package actor PostgresFence: Fence {
         return await order { (tables, limit) throws(PostgresFailure) in try tables.close(closed, within: limit) }
     }
 
-    package func open(until deadline: Instant) async -> Bool { await permit(until: deadline) }
+    package func open(until deadline: Instant) async -> Bool { await permit(until: deadline) != .failed }
 
-    package func extend(until deadline: Instant) async -> Bool { await permit(until: deadline) }
+    package func extend(until deadline: Instant) async -> Renewal {
+        let asker = holder
+        let renewal = await permit(until: deadline)
+        guard renewal != .failed, await hasFollowedAddress() else { return renewal }
+        return holder == asker ? await permit(until: deadline) : .failed
+    }
+
+    /// Whether the address has moved to another primary, as after a failover within the region. The old one is closed then.
+    private func hasFollowedAddress() async -> Bool {
+        guard lead == nil, let server = reading?.source, clock.instant - addressCheckedAt >= Self.addressCheckEvery else {
+            return false
+        }
+        addressCheckedAt = clock.instant
+        let (tables, holder, limit) = (tables, holder, limit)
+        guard let move = await OwnThread.run({ tables.followAddress(from: server, closing: holder, within: limit) }) else {
+            return false
+        }
+        log.notice("The database's address leads to another primary now", metadata: ["application": "\(application)"])
+        if move == .closedOldServer { permitters.remove(server) }
+        reading = nil
+        return true
+    }
 
     package nonisolated var closesAgainEvery: Duration { .seconds(10) }
 
@@ -113,10 +159,25 @@ package actor PostgresFence: Fence {
         _ = await order { (tables, limit) throws(PostgresFailure) in try tables.look(within: limit) }
     }
 
+    // MARK: Coverage
+
+    /// Writes that it does not refuse, each with its fix; as they were known before where the database does not tell.
+    func uncoveredWrites() async -> [String] {
+        if let uncovered, clock.instant < uncovered.until { return uncovered.writes }
+        let place = place
+        let sight = await OwnThread.run { () -> TableFenceSetup.Sight? in try? TableFenceSetup(at: try place()).look() }
+        let missing = lead == nil ? [] : ["the fence is not installed"]
+        let writes = sight.map { $0.isInstalled ? $0.uncoveredWrites : missing } ?? uncovered?.writes ?? missing
+        uncovered = (writes, clock.instant + .seconds(writes.isEmpty ? 30 : 2))
+        return writes
+    }
+
+    // MARK: Orders
+
     /// - Returns: whether this fence lets writes through. A server that does not answer, and a standby, take none, but they may at any
     ///   moment, under this lease.
-    private func permit(until deadline: Instant) async -> Bool {
-        let asker = holder
+    private func permit(until leaseEnd: Instant) async -> Renewal {
+        let (asker, deadline) = (holder, leaseEnd - (lead ?? .zero))
         if reading.map({ clock.instant - $0.at > Self.longestTrustInReading }) ?? false { reading = nil }
         if reading == nil { await look() }
         while let asked = reading {
@@ -126,14 +187,15 @@ package actor PostgresFence: Fence {
                 try tables.permit(asker, until: end, within: limit)
             }
             permitters.insert((try? answer.get())?.server)
-            guard holder == asker, clock.instant < deadline else { return false }
+            guard holder == asker, clock.instant < leaseEnd else { return .failed }
             guard case .success(let answer) = answer else { break }
             // Another server has another clock.
             guard answer.server == asked.source else { continue }
-            deliveredUntil = deadline
-            return answer.result != .refused
+            let hasLapsed = deliveredTo == answer.server && !answer.wasPermitted
+            (deliveredUntil, deliveredTo) = (deadline, answer.result == .done ? answer.server : nil)
+            return answer.result == .refused ? .failed : hasLapsed ? .afterLapse : .inTime
         }
-        return isOpenWithoutAnswer
+        return isOpenWithoutAnswer ? .inTime : .failed
     }
 
     private var isOpenWithoutAnswer: Bool { clock.instant < deliveredUntil || defect.withLock { $0 } == nil }
@@ -159,7 +221,7 @@ package actor PostgresFence: Fence {
         case nil: defect.withLock { $0 = nil }
         case .some(let failure) where failure.missesFence:
             defect.withLock {
-                $0 = "no table of its database has the fence: run holdfast-agent fence install \(application)"
+                $0 = lead == nil ? "no table of its database has the fence: run holdfast-agent fence install \(application)" : nil
             }
         case .some(let failure) where failure.isOurs: defect.withLock { $0 = failure.message }
         case .some: break
@@ -180,5 +242,6 @@ package actor PostgresFence: Fence {
     private static var newHolder: Int64 { .random(in: 1_000...Int64.max) }
     /// Meanwhile two clocks go apart by less than the bound allows for.
     private static let longestTrustInReading = Duration.seconds(20)
+    private static let addressCheckEvery = Duration.seconds(5)
     private static let pauseBetweenTries = Duration.milliseconds(250)
 }

@@ -105,23 +105,6 @@ package struct OwnHooks: Sendable {
 }
 
 extension DatabaseDefinition {
-    /// How clients can get around the fence of the application whose data it has; `nil` where no way is known.
-    ///
-    /// - Throws: where the server does not tell.
-    package func gap(
-        in fences: [ApplicationID: FenceDefinition],
-        of name: DatabaseName,
-        in environment: [String: String]
-    ) async throws(PostgresFailure) -> (application: ApplicationID, reason: String)? {
-        guard let server, let fence = fences[server.application],
-            let text = try? place.connectionString(of: name, in: environment)
-        else { return nil }
-        let seen = await OwnThread.run { () -> Result<String?, PostgresFailure> in
-            Result { () throws(PostgresFailure) in try server.gap(in: fence, of: text, named: name) }
-        }
-        return try seen.get().map { (server.application, $0) }
-    }
-
     /// What only a running server or RDS can tell.
     fileprivate func liveDefects(
         of name: DatabaseName,
@@ -172,27 +155,5 @@ extension ParameterDefinition {
         let known = await OwnThread.run { defect() }
         guard known == nil, parameterStore != nil else { return known }
         return await OwnHooks.defect { () async throws(PortError) in _ = try await place.has("") }
-    }
-}
-
-extension ServerDefinition {
-    /// How clients can go on writing to the server while the fence is closed; `nil` where no way is known.
-    ///
-    /// - Throws: where the server does not tell.
-    fileprivate func gap(
-        in fence: FenceDefinition,
-        of place: String,
-        named name: DatabaseName
-    ) throws(PostgresFailure) -> String? {
-        guard fence.kind == .nftables, let ports = fence.ports,
-            let open = try ServerState.openPort(of: place, within: .seconds(5)), !ports.contains(open),
-            // Of a server in a container, clients know the published port.
-            let known = try? ConnectionString(place).port, !ports.contains(known)
-        else { return nil }
-        let closed = ports.map(String.init).joined(separator: ", ")
-        return """
-            the server of database \(name) takes connections on port \(open), and the fence closes \(closed) only: clients could go on \
-            writing there; add \(open) to fences.\(application).ports in agent.yaml, then restart the agent
-            """
     }
 }

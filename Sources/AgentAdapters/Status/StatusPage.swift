@@ -110,6 +110,12 @@ extension GuardianStatus {
             labels,
             Double(timesFoundOpen)
         )
+        metrics.counter(
+            "agent_fence_closings_total",
+            "Times that its fence closed unplanned in this process.",
+            labels,
+            unplannedClosings
+        )
         metrics.gauge("agent_epoch", "The highest epoch ever seen.", labels, Double(epoch.rawValue))
     }
 }
@@ -125,10 +131,12 @@ struct LeaseDetails: Encodable {
         let leaseRemainingMilliseconds: Int64?
         let margin: Int
         let timesFoundOpen: Int
+        let unplannedClosings: Int
 
         private enum CodingKeys: String, CodingKey {
             case application, epoch, active, fenced, margin
             case timesFoundOpen = "times_found_open"
+            case unplannedClosings = "unplanned_closings"
             case leaseRemainingMilliseconds = "lease_remaining_ms"
         }
 
@@ -141,6 +149,7 @@ struct LeaseDetails: Encodable {
             try container.encode(leaseRemainingMilliseconds, forKey: .leaseRemainingMilliseconds)
             try container.encode(margin, forKey: .margin)
             try container.encode(timesFoundOpen, forKey: .timesFoundOpen)
+            try container.encode(unplannedClosings, forKey: .unplannedClosings)
         }
     }
 
@@ -159,7 +168,8 @@ struct LeaseDetails: Encodable {
                 fenced: guardian.isFenced,
                 leaseRemainingMilliseconds: guardian.leaseRemaining(at: now)?.wholeMilliseconds,
                 margin: guardian.margin,
-                timesFoundOpen: guardian.timesFoundOpen
+                timesFoundOpen: guardian.timesFoundOpen,
+                unplannedClosings: guardian.unplannedClosings
             )
         }
     }

@@ -26,8 +26,10 @@ package final class StatusServer: StatusBoard {
     package func show(_ supplies: [Supply]) { page.withLock { $0.supplies = supplies } }
 
     /// What `/active` answers now; `nil` where this agent does not guard the application.
-    func isActive(_ application: ApplicationID) -> Bool? {
-        page.withLock { $0.status?.guardians.first { $0.application == application } }?.isActive(at: clock.instant)
+    func isActive(_ application: ApplicationID) -> Bool? { guardian(of: application)?.isActive(at: clock.instant) }
+
+    func guardian(of application: ApplicationID) -> GuardianStatus? {
+        page.withLock { $0.status?.guardians.first { $0.application == application } }
     }
 
     /// Serves until the task is cancelled.

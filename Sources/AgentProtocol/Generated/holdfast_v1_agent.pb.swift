@@ -106,7 +106,7 @@ nonisolated struct WireFenceDescription: Sendable {
   /// Some other hosts may connect to these ports at any time.
   var openToSome: Bool = false
 
-  /// How clients can go on writing while it is closed, where the agent has found a way. It is advice for people.
+  /// How clients can go on writing while it is closed, where the agent has found a way. In the active region it holds automatic failover.
   var gap: String {
     get {_gap ?? String()}
     set {_gap = newValue}
@@ -116,6 +116,16 @@ nonisolated struct WireFenceDescription: Sendable {
   /// Clears the value of `gap`. Subsequent reads from it will return its default value.
   mutating func clearGap() {self._gap = nil}
 
+  /// The last time since this process began that a database committed behind it. Left out if there was none.
+  var breach: WireFenceBreach {
+    get {_breach ?? WireFenceBreach()}
+    set {_breach = newValue}
+  }
+  /// Returns true if `breach` has been explicitly set.
+  var hasBreach: Bool {self._breach != nil}
+  /// Clears the value of `breach`. Subsequent reads from it will return its default value.
+  mutating func clearBreach() {self._breach = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -123,6 +133,27 @@ nonisolated struct WireFenceDescription: Sendable {
   fileprivate var _bound: SwiftProtobuf.Google_Protobuf_Duration? = nil
   fileprivate var _defect: String? = nil
   fileprivate var _gap: String? = nil
+  fileprivate var _breach: WireFenceBreach? = nil
+}
+
+/// A database has committed clients' transactions while its fence was closed.
+nonisolated struct WireFenceBreach: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// Its name in the agent's file.
+  var database: String = String()
+
+  /// When the agent noticed it, in milliseconds since 1970 by its clock. Controllers page once for each value.
+  var at: Int64 = 0
+
+  /// What the agent has seen and done, in one line.
+  var summary: String = String()
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
 }
 
 /// A database of the agent's host.
@@ -458,12 +489,166 @@ nonisolated struct WireLeaseReport: Sendable {
   /// The grants that are alive, one a controller, also of controllers outside of the set; at most 15.
   var held: [WireHeldGrant] = []
 
+  /// Why writes do not get through although the agent holds the lease. Left out if they do. Unlike `fenced_since`, it proves nothing.
+  var pending: WireLeaseReport.Pending = .unspecified
+
+  /// Left out while there was none.
+  var closings: WireUnplannedClosings {
+    get {_closings ?? WireUnplannedClosings()}
+    set {_closings = newValue}
+  }
+  /// Returns true if `closings` has been explicitly set.
+  var hasClosings: Bool {self._closings != nil}
+  /// Clears the value of `closings`. Subsequent reads from it will return its default value.
+  mutating func clearClosings() {self._closings = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated enum Pending: SwiftProtobuf.Enum, Swift.CaseIterable {
+    typealias RawValue = Int
+    case unspecified // = 0
+
+    /// The fence has not confirmed that it is open.
+    case fence // = 1
+
+    /// The fence stays closed until the host's database is promoted.
+    case promotion // = 2
+    case UNRECOGNIZED(Int)
+
+    init() {
+      self = .unspecified
+    }
+
+    init?(rawValue: Int) {
+      switch rawValue {
+      case 0: self = .unspecified
+      case 1: self = .fence
+      case 2: self = .promotion
+      default: self = .UNRECOGNIZED(rawValue)
+      }
+    }
+
+    var rawValue: Int {
+      switch self {
+      case .unspecified: return 0
+      case .fence: return 1
+      case .promotion: return 2
+      case .UNRECOGNIZED(let i): return i
+      }
+    }
+
+    // The compiler won't synthesize support with the UNRECOGNIZED case.
+    static let allCases: [WireLeaseReport.Pending] = [
+      .unspecified,
+      .fence,
+      .promotion,
+    ]
+
+  }
 
   init() {}
 
   fileprivate var _fencedSince: UInt64? = nil
   fileprivate var _remaining: SwiftProtobuf.Google_Protobuf_Duration? = nil
+  fileprivate var _closings: WireUnplannedClosings? = nil
+}
+
+/// The times that a fence closed in this process although no move called for it, with the facts of the last one.
+nonisolated struct WireUnplannedClosings: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  /// At least 1.
+  var count: UInt32 = 0
+
+  var cause: WireUnplannedClosings.Cause = .unspecified
+
+  /// The epoch under which the fence had been open.
+  var epoch: UInt64 = 0
+
+  /// How long before the report was sent it closed.
+  var ago: SwiftProtobuf.Google_Protobuf_Duration {
+    get {_ago ?? SwiftProtobuf.Google_Protobuf_Duration()}
+    set {_ago = newValue}
+  }
+  /// Returns true if `ago` has been explicitly set.
+  var hasAgo: Bool {self._ago != nil}
+  /// Clears the value of `ago`. Subsequent reads from it will return its default value.
+  mutating func clearAgo() {self._ago = nil}
+
+  /// Left out while it is still closed.
+  var lasted: SwiftProtobuf.Google_Protobuf_Duration {
+    get {_lasted ?? SwiftProtobuf.Google_Protobuf_Duration()}
+    set {_lasted = newValue}
+  }
+  /// Returns true if `lasted` has been explicitly set.
+  var hasLasted: Bool {self._lasted != nil}
+  /// Clears the value of `lasted`. Subsequent reads from it will return its default value.
+  mutating func clearLasted() {self._lasted = nil}
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  nonisolated enum Cause: SwiftProtobuf.Enum, Swift.CaseIterable {
+    typealias RawValue = Int
+
+    /// Is read as CAUSE_RENEWAL_FAILED.
+    case unspecified // = 0
+
+    /// No majority of the controllers renewed the lease in time.
+    case leaseExpired // = 1
+
+    /// The agent held the lease, but the fence did not take the renewal in time.
+    case renewalFailed // = 2
+
+    /// The wall clock jumped ahead, or the host was suspended.
+    case clockJumped // = 3
+
+    /// The lease ended while no agent ran.
+    case agentDown // = 4
+    case UNRECOGNIZED(Int)
+
+    init() {
+      self = .unspecified
+    }
+
+    init?(rawValue: Int) {
+      switch rawValue {
+      case 0: self = .unspecified
+      case 1: self = .leaseExpired
+      case 2: self = .renewalFailed
+      case 3: self = .clockJumped
+      case 4: self = .agentDown
+      default: self = .UNRECOGNIZED(rawValue)
+      }
+    }
+
+    var rawValue: Int {
+      switch self {
+      case .unspecified: return 0
+      case .leaseExpired: return 1
+      case .renewalFailed: return 2
+      case .clockJumped: return 3
+      case .agentDown: return 4
+      case .UNRECOGNIZED(let i): return i
+      }
+    }
+
+    // The compiler won't synthesize support with the UNRECOGNIZED case.
+    static let allCases: [WireUnplannedClosings.Cause] = [
+      .unspecified,
+      .leaseExpired,
+      .renewalFailed,
+      .clockJumped,
+      .agentDown,
+    ]
+
+  }
+
+  init() {}
+
+  fileprivate var _ago: SwiftProtobuf.Google_Protobuf_Duration? = nil
+  fileprivate var _lasted: SwiftProtobuf.Google_Protobuf_Duration? = nil
 }
 
 /// A grant that a guardian goes by. It will count no earlier one of this controller any more.
@@ -618,7 +803,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
 
 nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".FenceDescription"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}kind\0\u{1}bound\0\u{1}defect\0\u{1}ports\0\u{1}addresses\0\u{3}open_to_some\0\u{1}gap\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}kind\0\u{1}bound\0\u{1}defect\0\u{1}ports\0\u{1}addresses\0\u{3}open_to_some\0\u{1}gap\0\u{1}breach\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -634,6 +819,7 @@ nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf
       case 6: try { try decoder.decodeRepeatedStringField(value: &self.addresses) }()
       case 7: try { try decoder.decodeSingularBoolField(value: &self.openToSome) }()
       case 8: try { try decoder.decodeSingularStringField(value: &self._gap) }()
+      case 9: try { try decoder.decodeSingularMessageField(value: &self._breach) }()
       default: break
       }
     }
@@ -668,6 +854,9 @@ nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf
     try { if let v = self._gap {
       try visitor.visitSingularStringField(value: v, fieldNumber: 8)
     } }()
+    try { if let v = self._breach {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -680,6 +869,47 @@ nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf
     if lhs.addresses != rhs.addresses {return false}
     if lhs.openToSome != rhs.openToSome {return false}
     if lhs._gap != rhs._gap {return false}
+    if lhs._breach != rhs._breach {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireFenceBreach: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".FenceBreach"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}database\0\u{1}at\0\u{1}summary\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularStringField(value: &self.database) }()
+      case 2: try { try decoder.decodeSingularInt64Field(value: &self.at) }()
+      case 3: try { try decoder.decodeSingularStringField(value: &self.summary) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if !self.database.isEmpty {
+      try visitor.visitSingularStringField(value: self.database, fieldNumber: 1)
+    }
+    if self.at != 0 {
+      try visitor.visitSingularInt64Field(value: self.at, fieldNumber: 2)
+    }
+    if !self.summary.isEmpty {
+      try visitor.visitSingularStringField(value: self.summary, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireFenceBreach, rhs: WireFenceBreach) -> Bool {
+    if lhs.database != rhs.database {return false}
+    if lhs.at != rhs.at {return false}
+    if lhs.summary != rhs.summary {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
@@ -966,7 +1196,7 @@ nonisolated extension WireObservation.Outcome: SwiftProtobuf._ProtoNameProviding
 
 nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".LeaseReport"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{3}highest_epoch\0\u{3}fenced_since\0\u{1}remaining\0\u{1}margin\0\u{1}held\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{3}highest_epoch\0\u{3}fenced_since\0\u{1}remaining\0\u{1}margin\0\u{1}held\0\u{1}pending\0\u{1}closings\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -980,6 +1210,8 @@ nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 4: try { try decoder.decodeSingularMessageField(value: &self._remaining) }()
       case 5: try { try decoder.decodeSingularInt32Field(value: &self.margin) }()
       case 6: try { try decoder.decodeRepeatedMessageField(value: &self.held) }()
+      case 7: try { try decoder.decodeSingularEnumField(value: &self.pending) }()
+      case 8: try { try decoder.decodeSingularMessageField(value: &self._closings) }()
       default: break
       }
     }
@@ -1008,6 +1240,12 @@ nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if !self.held.isEmpty {
       try visitor.visitRepeatedMessageField(value: self.held, fieldNumber: 6)
     }
+    if self.pending != .unspecified {
+      try visitor.visitSingularEnumField(value: self.pending, fieldNumber: 7)
+    }
+    try { if let v = self._closings {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 8)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1018,9 +1256,73 @@ nonisolated extension WireLeaseReport: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs._remaining != rhs._remaining {return false}
     if lhs.margin != rhs.margin {return false}
     if lhs.held != rhs.held {return false}
+    if lhs.pending != rhs.pending {return false}
+    if lhs._closings != rhs._closings {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }
+}
+
+nonisolated extension WireLeaseReport.Pending: SwiftProtobuf._ProtoNameProviding {
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0PENDING_UNSPECIFIED\0\u{1}PENDING_FENCE\0\u{1}PENDING_PROMOTION\0")
+}
+
+nonisolated extension WireUnplannedClosings: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".UnplannedClosings"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}count\0\u{1}cause\0\u{1}epoch\0\u{1}ago\0\u{1}lasted\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt32Field(value: &self.count) }()
+      case 2: try { try decoder.decodeSingularEnumField(value: &self.cause) }()
+      case 3: try { try decoder.decodeSingularUInt64Field(value: &self.epoch) }()
+      case 4: try { try decoder.decodeSingularMessageField(value: &self._ago) }()
+      case 5: try { try decoder.decodeSingularMessageField(value: &self._lasted) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    // The use of inline closures is to circumvent an issue where the compiler
+    // allocates stack space for every if/case branch local when no optimizations
+    // are enabled. https://github.com/apple/swift-protobuf/issues/1034 and
+    // https://github.com/apple/swift-protobuf/issues/1182
+    if self.count != 0 {
+      try visitor.visitSingularUInt32Field(value: self.count, fieldNumber: 1)
+    }
+    if self.cause != .unspecified {
+      try visitor.visitSingularEnumField(value: self.cause, fieldNumber: 2)
+    }
+    if self.epoch != 0 {
+      try visitor.visitSingularUInt64Field(value: self.epoch, fieldNumber: 3)
+    }
+    try { if let v = self._ago {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
+    } }()
+    try { if let v = self._lasted {
+      try visitor.visitSingularMessageField(value: v, fieldNumber: 5)
+    } }()
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: WireUnplannedClosings, rhs: WireUnplannedClosings) -> Bool {
+    if lhs.count != rhs.count {return false}
+    if lhs.cause != rhs.cause {return false}
+    if lhs.epoch != rhs.epoch {return false}
+    if lhs._ago != rhs._ago {return false}
+    if lhs._lasted != rhs._lasted {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension WireUnplannedClosings.Cause: SwiftProtobuf._ProtoNameProviding {
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{2}\0CAUSE_UNSPECIFIED\0\u{1}CAUSE_LEASE_EXPIRED\0\u{1}CAUSE_RENEWAL_FAILED\0\u{1}CAUSE_CLOCK_JUMPED\0\u{1}CAUSE_AGENT_DOWN\0")
 }
 
 nonisolated extension WireHeldGrant: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {

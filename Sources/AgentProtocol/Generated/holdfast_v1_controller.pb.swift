@@ -99,6 +99,10 @@ nonisolated struct WireLeaseAnswer: Sendable {
   /// Clears the value of `grant`. Subsequent reads from it will return its default value.
   mutating func clearGrant() {self._grant = nil}
 
+  /// The hooks of promotions that the move to this epoch's region has yet to run there; at most 256. An agent that can run one of them
+  /// without the fenced ports may keep these closed until it has, or until any controller no longer names it.
+  var awaitedPromotions: [String] = []
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -359,7 +363,7 @@ nonisolated extension WireAck: SwiftProtobuf.Message, SwiftProtobuf._MessageImpl
 
 nonisolated extension WireLeaseAnswer: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".LeaseAnswer"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}active\0\u{3}open_proposal\0\u{1}grant\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}active\0\u{3}open_proposal\0\u{1}grant\0\u{3}awaited_promotions\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -371,6 +375,7 @@ nonisolated extension WireLeaseAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
       case 2: try { try decoder.decodeSingularMessageField(value: &self._active) }()
       case 3: try { try decoder.decodeSingularUInt64Field(value: &self._openProposal) }()
       case 4: try { try decoder.decodeSingularMessageField(value: &self._grant) }()
+      case 5: try { try decoder.decodeRepeatedStringField(value: &self.awaitedPromotions) }()
       default: break
       }
     }
@@ -393,6 +398,9 @@ nonisolated extension WireLeaseAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
     try { if let v = self._grant {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 4)
     } }()
+    if !self.awaitedPromotions.isEmpty {
+      try visitor.visitRepeatedStringField(value: self.awaitedPromotions, fieldNumber: 5)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -401,6 +409,7 @@ nonisolated extension WireLeaseAnswer: SwiftProtobuf.Message, SwiftProtobuf._Mes
     if lhs._active != rhs._active {return false}
     if lhs._openProposal != rhs._openProposal {return false}
     if lhs._grant != rhs._grant {return false}
+    if lhs.awaitedPromotions != rhs.awaitedPromotions {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

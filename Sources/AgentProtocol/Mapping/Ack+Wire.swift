@@ -29,6 +29,7 @@ extension WireLeaseAnswer: WireReadable {
         active = WireActiveRegion(answer.assignment)
         if let proposal = answer.openProposal { openProposal = proposal.rawValue }
         if let permission = answer.grant { grant = WireGrant(permission) }
+        awaitedPromotions = answer.awaitedPromotions.map(\.rawValue)
     }
 
     func read() throws(FieldFault) -> LeaseAnswer {
@@ -36,7 +37,8 @@ extension WireLeaseAnswer: WireReadable {
             application: try Field.name(application, "application"),
             assignment: try Field.message(hasActive ? active : nil, "active"),
             openProposal: hasOpenProposal ? try Field.counter(openProposal, "openProposal") : nil,
-            grant: try Field.optionalMessage(hasGrant ? grant : nil, "grant")
+            grant: try Field.optionalMessage(hasGrant ? grant : nil, "grant"),
+            awaitedPromotions: try Field.names(awaitedPromotions, "awaitedPromotions", atMost: ProtocolLimits.mostNames)
         )
     }
 }

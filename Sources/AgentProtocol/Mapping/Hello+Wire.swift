@@ -75,6 +75,7 @@ extension WireFenceDescription: WireReadable {
         addresses = fence.addresses ?? []
         openToSome = fence.hasStandbys ?? false
         if let text = fence.gap { gap = text.oneLine() }
+        if let found = fence.breach { breach = WireFenceBreach(found) }
     }
 
     func read() throws(FieldFault) -> FenceDescription {
@@ -86,9 +87,30 @@ extension WireFenceDescription: WireReadable {
             ports: ports.isEmpty ? nil : ports.compactMap(UInt16.init(exactly:)),
             addresses: ports.isEmpty ? nil : addresses,
             hasStandbys: ports.isEmpty ? nil : openToSome,
-            gap: hasGap ? try Field.text(gap, "gap") : nil
+            gap: hasGap ? try Field.text(gap, "gap") : nil,
+            breach: try Field.optionalMessage(hasBreach ? breach : nil, "breach")
         )
     }
+}
+
+extension WireFenceBreach: WireReadable {
+    init(_ breach: FenceBreach) {
+        self.init()
+        database = breach.database.rawValue
+        at = breach.at.milliseconds
+        summary = breach.summary.oneLine()
+    }
+
+    func read() throws(FieldFault) -> FenceBreach {
+        guard (0...Self.latest).contains(at) else { throw FieldFault("at", "is not between 1970 and 9999") }
+        return FenceBreach(
+            database: try Field.name(database, "database"),
+            at: Timestamp(milliseconds: at),
+            summary: try Field.text(summary, "summary")
+        )
+    }
+
+    private static let latest: Int64 = 253_402_300_799_999
 }
 
 extension WireBye: WireReadable {

@@ -59,6 +59,13 @@ extension WireLeaseReport: WireReadable {
         if let left = lease.remaining { remaining = Google_Protobuf_Duration(max(.zero, left)) }
         margin = Int32(clamping: lease.margin)
         held = lease.held.sorted { $0.key < $1.key }.map { WireHeldGrant(controller: $0.key, report: $0.value) }
+        pending =
+            switch lease.pending {
+            case .fence?: .fence
+            case .promotion?: .promotion
+            case nil: .unspecified
+            }
+        if let counted = lease.closings { closings = WireUnplannedClosings(counted) }
     }
 
     func read() throws(FieldFault) -> LeaseReport {
@@ -68,7 +75,9 @@ extension WireLeaseReport: WireReadable {
             fencedSince: hasFencedSince ? try Field.counter(fencedSince, "fencedSince", atLeast: 1) : nil,
             remaining: try Field.optionalDuration(hasRemaining ? remaining : nil, "remaining"),
             margin: Int(margin),
-            held: try heldGrants()
+            held: try heldGrants(),
+            pending: pending == .fence ? .fence : pending == .promotion ? .promotion : nil,
+            closings: try Field.optionalMessage(hasClosings ? closings : nil, "closings")
         )
     }
 
@@ -83,6 +92,39 @@ extension WireLeaseReport: WireReadable {
             grants[controller] = try Field.counter(grant.report, "held[\(index)].report")
         }
         return grants
+    }
+}
+
+extension WireUnplannedClosings: WireReadable {
+    init(_ closings: UnplannedClosings) {
+        self.init()
+        count = UInt32(clamping: closings.count)
+        cause = Cause(closings.cause)
+        epoch = closings.epoch.rawValue
+        ago = Google_Protobuf_Duration(closings.ago)
+        if let length = closings.lasted { lasted = Google_Protobuf_Duration(length) }
+    }
+
+    func read() throws(FieldFault) -> UnplannedClosings {
+        UnplannedClosings(
+            count: try Field.number(count, "count", 1...UInt32.max),
+            cause: UnplannedClosings.Cause.allCases.first { Cause($0) == cause } ?? .renewalFailed,
+            epoch: try Field.counter(epoch, "epoch"),
+            ago: try Field.requiredDuration(hasAgo ? ago : nil, "ago"),
+            lasted: try Field.optionalDuration(hasLasted ? lasted : nil, "lasted")
+        )
+    }
+}
+
+extension WireUnplannedClosings.Cause {
+    fileprivate init(_ cause: UnplannedClosings.Cause) {
+        self =
+            switch cause {
+            case .leaseExpired: .leaseExpired
+            case .renewalFailed: .renewalFailed
+            case .clockJumped: .clockJumped
+            case .agentDown: .agentDown
+            }
     }
 }
 

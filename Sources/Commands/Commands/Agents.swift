@@ -167,11 +167,17 @@ enum AgentText {
         return agent.leases.map { lease in
             let name = StyledText("\(lease.application) ")
             guard lease.fencedSince == nil else { return name + StyledText("fenced", .faint) }
+            switch lease.pending {
+            case .fence?: return name + StyledText("not confirmed open", .bad)
+            case .promotion?: return name + StyledText("closed until promotion", .faint)
+            case nil: break
+            }
             let remaining = lease.remaining.map { $0 - (agent.heardAgo ?? .zero) }
             if let remaining, remaining <= .zero { return name + StyledText("unknown", .faint) }
             let rest = remaining.map { " \(TimeText.short($0)) left" } ?? ""
             let margin = lease.margin > 0 ? StyledText() : StyledText(", margin 0", .warning)
-            return name + StyledText("open", .good) + StyledText(rest) + margin
+            let closings = lease.closings.map { StyledText(", closed \($0.count)× unplanned", .warning) } ?? StyledText()
+            return name + StyledText("open", .good) + StyledText(rest) + margin + closings
         }
     }
 

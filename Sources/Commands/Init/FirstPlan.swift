@@ -83,7 +83,7 @@ struct FirstPlan {
             checks:
               web:                                   # \(purpose)
                 uses: http
-                with: {url: \(url)}
+                with: {\(try webhook.parameter)}
                 critical: true
                 from: [local, vantage]               # from inside the region and from the others
 
@@ -207,7 +207,7 @@ struct FirstPlan {
     }
 
     private static func channels(_ outline: ClusterOutline) throws(CommandFailure) -> String {
-        let url = try JSONText.line(of: outline.alerts ?? "https://alerts.example.com/holdfast")
+        let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast")
         let section = "communications: {channels: {on-call: {uses: webhook, with: {url: \(url)}}}}\n"
         return outline.alerts == nil ? "# Who is told, by a POST to this URL:\n# \(section)" : section
     }

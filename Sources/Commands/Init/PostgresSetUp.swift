@@ -67,7 +67,7 @@ struct PostgresSetUp: Hashable, Sendable {
             program: .agent,
             functions: Self.functions,
             preparations: [
-                "version=\(version) name=\(name) port=\(port) role=\(isPrimary ? "primary" : "standby")",
+                "application=\(outline.application) version=\(version) name=\(name) port=\(port) role=\(isPrimary ? "primary" : "standby")",
                 "here=\(region.first) other=\(other) agent_hosts='\(agents)'",
                 "agent_password=\(passwords[0]) rejoin_password=\(passwords[1])", "set_up_server",
             ],
@@ -247,6 +247,7 @@ extension PostgresSetUp {
             echo "- these lines at the top of $hba:" && rules | sed 's/^/    /'
             [ -z "$changes" ] || { echo "- these settings:" && echo "$changes" | sed 's/^/    /'; }
             if needs_restart "$changes"; then echo "- one restart"; fi
+            echo "- when its agent starts, in each database that is used by the Unix socket: a schema holdfast and a trigger on each table"
             fail "to make these changes: ssh root@$here sh -s prepare-postgres < BUNDLE"
         }
 
@@ -303,9 +304,12 @@ extension PostgresSetUp {
             fi
         }
 
-        # The agent closes the port until it has a lease. Where customers are served, it starts only if its --check passes.
+        # The agent closes the port until it has a lease. Where customers are served, clients on the Unix socket first get a
+        # fence that covers them, and it starts only if its --check passes.
         try_agent() {
             if ! is_primary || systemctl is-active --quiet holdfast-agent; then return; fi
+            holdfast-agent fence install "$application" ||
+                fail "the agent was not started, and the database serves as before: repair that, then run this again"
             said=$(holdfast-agent --check 2>&1) || fail "$(echo "$said" | grep -v ^ok)
         the agent was not started, and the database serves as before: repair that, then run this again"
         }

@@ -116,9 +116,7 @@ struct LoneCommits: Hashable {
         let verb = record.deed.prefix { $0 != " " }
         let other = record.deed.dropFirst(verb.count + 1).prefix { $0 != ":" }
         let number = UInt32(other) ?? record.transaction
-        // `…; subxacts: 727 728; …`
-        let parts = record.deed.firstRange(of: "subxacts: ").map { record.deed[$0.upperBound...].prefix { $0 != ";" } }
-        let family = [number] + (parts?.split(separator: " ").compactMap { UInt32($0) } ?? [])
+        let family = [number] + record.subtransactions
         var isLone = false
         switch verb {
         case "COMMIT":
@@ -219,12 +217,9 @@ extension LoneChanges.Relation {
     /// From `… rel 1663/5/16385 …`; `nil` where it is one of the server's own.
     fileprivate init?(_ deed: Substring) {
         let numbers = LogRecord.relation(in: deed)
-        guard numbers.count == 3, numbers[2] >= Self.firstOfUsers else { return nil }
+        guard numbers.count == 3, numbers[2] >= LogRecord.firstFileOfUsers else { return nil }
         self.init(database: numbers[1], file: numbers[2])
     }
-
-    /// PostgreSQL 15, `transam.h`, `FirstNormalObjectId`.
-    private static let firstOfUsers: UInt32 = 16384
 }
 
 /// A record of a server's log, as `pg_waldump` prints it (PostgreSQL 15).
@@ -249,6 +244,15 @@ struct LogRecord {
         position = LogPosition(String(Self.value(parts[2])))
         deed = Substring(parts[4].dropFirst(" desc: ".utf8.count))
     }
+
+    /// Those that end with it: `…; subxacts: 727 728; …`.
+    var subtransactions: [UInt32] {
+        let parts = deed.firstRange(of: "subxacts: ").map { deed[$0.upperBound...].prefix { $0 != ";" } }
+        return parts?.split(separator: " ").compactMap { UInt32($0) } ?? []
+    }
+
+    /// Lower numbers are those of the server's own tables (PostgreSQL 15, `transam.h`, `FirstNormalObjectId`).
+    static let firstFileOfUsers: UInt32 = 16384
 
     /// The numbers of the first file that it changes: tablespace, database, and its own.
     static func relation(in deed: Substring) -> [UInt32] {

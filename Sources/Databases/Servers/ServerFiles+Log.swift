@@ -111,6 +111,17 @@ extension ServerFiles {
         return found == .gone ? nil : commits.withLock { $0 }
     }
 
+    /// The same count, continued to the end of the log; `nil` where the log from its position is gone.
+    func reading(_ known: ClientCommits) async throws(PortError) -> ClientCommits? {
+        let commits = Mutex(known)
+        let control = try await control()
+        let kinds = ClientCommits.managers.map { "--rmgr=\($0)" }
+        let found = try await dump(control.timeline, from: known.position, control, kinds) { line in
+            commits.withLock { $0.take(line) }
+        }
+        return found == .gone ? nil : commits.withLock { $0 }
+    }
+
     /// Whether a copy of the data would make tablespaces again when it starts. PostgreSQL first removes what is at their
     /// paths, and that would be the new data (PostgreSQL 15, `tablespace.c`).
     func makesTablespaces(_ control: ControlData) async throws(PortError) -> Bool {

@@ -98,6 +98,17 @@ extension ServerFiles {
         try await reload()
     }
 
+    /// Makes a running primary read-only, as far as its clients do not override that.
+    func blockWrites(since time: Timestamp) async throws(PortError) {
+        try await change { $0.blockWrites(since: time) }
+        try await reload()
+    }
+
+    func unblockWrites() async throws(PortError) {
+        try await change { $0.unblockWrites() }
+        try await reload()
+    }
+
     /// Makes a standby follow that server, now and after restarts.
     func follow(_ source: ConnectionString) async throws(PortError) {
         try await change { $0.follow(source) }

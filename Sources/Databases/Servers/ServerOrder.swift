@@ -17,6 +17,8 @@ package struct ServerOrder: Sendable {
     private let origin: HookOrigin?
     private let directories: AgentDirectories
     private let environment: [String: String]
+    /// Why it is given, where no execution gives it.
+    private var cause = "by hand"
 
     /// - Parameters:
     ///   - database: the database whose server it is.
@@ -53,7 +55,14 @@ package struct ServerOrder: Sendable {
 
     var isByHand: Bool { origin == nil }
     /// When it was given, and by whom, for people.
-    var reason: String { "\(SystemTime().wall) \(origin.map { "by \($0.execution)" } ?? "by hand")" }
+    var reason: String { "\(SystemTime().wall) \(origin.map { "by \($0.execution)" } ?? cause)" }
+
+    /// The same as an order of the agent itself.
+    func because(_ cause: String) -> ServerOrder {
+        var order = self
+        order.cause = cause
+        return order
+    }
 
     func files(within limit: Duration? = nil) -> ServerFiles { ServerFiles(definition, within: limit, tell: print) }
 

@@ -16,13 +16,16 @@ extension AgentMachine {
         case hostResumed
         /// agent.yaml has got a fence since the start.
         case fenceAdded(FenceDescription, closedAgainEvery: Duration)
+        /// For each application, the hooks of promotions that need no port of its fence: it stays closed until they have run.
+        case promotionsChanged([ApplicationID: Set<HookName>])
         /// A fence that was closed has been closed again; what that has shown.
         case fenceClosedAgain(ApplicationID, ClosedAgain)
         /// Time has gone on; comes several times a report.
         case ticked
     }
 
-    /// The effects of an agent. Those for one application's fence and memory are carried out one after the other.
+    /// The effects of an agent. Those for one application's fence and memory are carried out one after the other, except that
+    /// closing and extending do not wait for the disk.
     package enum Effect: Sendable {
         case run(CheckKey, AssignedCheck)
         /// To one controller, or to all.
@@ -36,6 +39,8 @@ extension AgentMachine {
         case closeAgain(ApplicationID)
         case open(ApplicationID, until: Instant)
         case extend(ApplicationID, until: Instant)
+        /// Send when all earlier effects for that application are done.
+        case sendAfterFence(ApplicationID, AgentMessage, to: ControllerID?)
         case carryOut(HookOrder)
         case stopHook(HookKey)
     }

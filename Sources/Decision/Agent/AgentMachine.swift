@@ -18,7 +18,8 @@ package struct AgentMachine: Sendable {
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
     /// The controller that ordered each hook: it gets the result.
-    private var hookOwners: [HookKey: ControllerID] = [:]
+    private var hookOwners: [HookKey: (controller: ControllerID, order: HookOrder)] = [:]
+    private var promotions: [ApplicationID: Set<HookName>] = [:]
 
     package init(_ settings: AgentSettings) {
         self.settings = settings
@@ -58,8 +59,11 @@ package struct AgentMachine: Sendable {
         case .received(let controller, let message): return handle(message, from: controller, at: now)
         case .checkEnded(let key, let observation): return note(observation, of: key, at: now)
         case .guardianTold(let application, let event): return inform(guardianOf: application, event, at: now)
-        case .hookPrinted(let output): return [.send(.hookOutput(output), to: hookOwners[output.key])]
-        case .hookEnded(let status): return finish(status)
+        case .hookPrinted(let output): return [.send(.hookOutput(output), to: hookOwners[output.key]?.controller)]
+        case .hookEnded(let status): return finish(status, at: now)
+        case .promotionsChanged(let hooks):
+            promotions = hooks
+            return []
         case .hostMeasured(let measured): return note(measured, at: now)
         case .hostResumed: return distrustClock(at: now)
         case .fenceAdded(let fence, let period):
@@ -260,7 +264,9 @@ package struct AgentMachine: Sendable {
             return answer.assignment.region == settings.region && known.map { $0 < answer.assignment.epoch } ?? false
         }
         let effects = ack.leases.flatMap { answer in
-            inform(
+            var answer = answer
+            answer.awaitedPromotions.removeAll { promotions[answer.application]?.contains($0) != true }
+            return inform(
                 guardianOf: answer.application,
                 .answered(controller: controller, report: ack.number, answer),
                 at: now
@@ -280,7 +286,7 @@ package struct AgentMachine: Sendable {
         if let refusal = refusal(of: order) {
             return [.send(.hookStatus(HookStatus(key: order.key, state: .refused(refusal))), to: controller)]
         }
-        hookOwners[order.key] = controller
+        hookOwners[order.key] = (controller, order)
         guard order.term > known.term || order.epoch > known.epoch else { return [.carryOut(order)] }
         let hasBegun = order.epoch > known.epoch && guardians[order.application] != nil
         known.term = order.term
@@ -289,10 +295,14 @@ package struct AgentMachine: Sendable {
         return [.remember(known), .carryOut(order)] + (hasBegun ? reportBetween(at: now) : [])
     }
 
-    private mutating func finish(_ status: HookStatus) -> [Effect] {
+    /// The step after a promotion may need the fenced ports, so a promotion ends only when they are open.
+    private mutating func finish(_ status: HookStatus, at now: Instant) -> [Effect] {
         let owner = hookOwners[status.key]
         if status.state != .running { hookOwners[status.key] = nil }
-        return [.send(.hookStatus(status), to: owner)]
+        guard case .succeeded = status.state, let order = owner?.order, promotions[order.application]?.contains(order.hook) == true
+        else { return [.send(.hookStatus(status), to: owner?.controller)] }
+        return inform(guardianOf: order.application, .promoted(order.hook, order.epoch), at: now)
+            + [.sendAfterFence(order.application, .hookStatus(status), to: owner?.controller)]
     }
 
     // MARK: Guardians
@@ -316,7 +326,7 @@ package struct AgentMachine: Sendable {
     private mutating func reportFence(of application: ApplicationID, at now: Instant) -> [Effect] {
         switch guardians[application]?.fenceState {
         case .fenced, .open: report(at: now)
-        case .opening, .closing, nil: []
+        case .withheld, .opening, .closing, nil: []
         }
     }
 

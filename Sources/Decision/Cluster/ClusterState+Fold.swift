@@ -8,7 +8,7 @@ extension ClusterState {
         position = position.next
         switch event {
         case .controllers(let event): apply(event, at: time)
-        case .agent(let event): apply(event)
+        case .agent(let event): apply(event, at: time)
         case .plan(let event): apply(event, at: time)
         case .freeze(let event): apply(event, at: time)
         case .failover(let event): apply(event, at: time)
@@ -32,8 +32,9 @@ extension ClusterState {
         }
     }
 
-    private mutating func apply(_ event: AgentEvent) {
+    private mutating func apply(_ event: AgentEvent, at time: Timestamp) {
         switch event {
+        case .fence(let agent, let application, let event): applications[application]?.fences.apply(event, of: agent, at: time)
         case .enrolled(let agent, let region): agents[agent] = EnrolledAgent(region: region)
         case .drained(let agent, let isDrained, _, _):
             agents[agent]?.isDrained = isDrained
@@ -416,7 +417,7 @@ extension ClusterState {
         switch incidents[id]?.subject {
         case .region, .verdict: for application in incidents[id]?.members ?? [] { forgetTrouble(of: application) }
         case .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill, .exposure, .obstacles,
-            .restored,
+            .restored, .fenceClosings,
             .verdicts, .controller, .store, .quorum, .certificates, .shortages, nil:
             break
         }

@@ -209,6 +209,7 @@ package struct ApplicationState: Hashable, Sendable {
     package internal(set) var exposure = ExposureHistory()
     /// When its moves began, by their executions.
     var recoveries = RecoveryTimes()
+    var fences = FenceHistory()
 
     /// Whether it waits for a person to declare where it is active (safety contract, 3.1 rule 8).
     package var isHeld: Bool { heldEpoch > 0 && heldEpoch == assignment.epoch }

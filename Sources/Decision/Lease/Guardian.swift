@@ -6,8 +6,11 @@ import Domain
 package struct Guardian: Sendable {
     /// Whether writes are possible.
     package enum FenceState: Hashable, Sendable {
-        /// Writes are impossible. Goes to `opening` with a lease.
+        /// Writes are impossible. Goes to `opening` or `withheld` with a lease.
         case fenced(since: ReportNumber)
+        /// It holds the lease, and keeps the fence closed until its host's database is promoted. It does not count as fenced: the lease
+        /// is stored, and may open the fence at any time. Goes to `opening`, or to `closing` without a lease.
+        case withheld
         /// The fence is being lifted; writes may be possible. Goes to `open`, or to `closing` without a lease.
         case opening
         /// Writes are possible. Goes to `closing`.
@@ -25,8 +28,12 @@ package struct Guardian: Sendable {
         case fenceClosed
         /// The fence, closed as far as was known, was found open and is closed again.
         case fenceFoundOpen
-        /// The fence was asked to open, or to stay open; the value tells whether writes are possible.
-        case fenceOpened(Bool)
+        /// The fence was asked to open, or to stay open, and lets writes through until then; `nil` if it does not.
+        case fenceOpened(until: Instant?)
+        /// A renewal has found that the fence's permission had run out for a moment.
+        case fenceLapsed
+        /// The hook of a promotion has succeeded on this host.
+        case promoted(HookName, Epoch)
         /// The host did not run for a while, so that its clock cannot be trusted to have counted the lease.
         case hostPaused
         /// The time given by `wake` has come.
@@ -64,6 +71,10 @@ package struct Guardian: Sendable {
     /// Only answers to reports from this one on count: the rest are from before the fence.
     private(set) var firstCountingReport: ReportNumber = 1
     private var promisedUntil: Instant?
+    /// Until when the fence has confirmed that it lets writes through. What it was only asked for may not have reached the kernel.
+    private var confirmedUntil = Instant.boot
+    private var closings = ClosingLog()
+    private var promotions = AwaitedPromotions()
 
     /// Starts fenced, unless the process before left a lease that is still alive.
     package init(
@@ -86,11 +97,17 @@ package struct Guardian: Sendable {
         grants = inherited.deadlines.mapValues {
             HeldGrant(epoch: inherited.epoch, deadline: $0, report: 0, proposalsOver: 0)
         }
+        if let awaited = inherited.awaitedPromotions {
+            promotions.take(awaited, in: inherited.epoch)
+        } else {
+            confirmedUntil = inherited.controllerSet.end(of: inherited.deadlines) ?? .boot
+        }
     }
 
     /// The first effects after the start.
     package mutating func start(at now: Instant) -> [Effect] {
         if let end = leaseEnd(at: now) { return lift(until: end, at: now) }
+        if confirmedUntil > .boot { closings.noteClosed(by: .agentDown, under: highestEpoch, at: confirmedUntil) }
         return fence()
     }
 
@@ -105,10 +122,16 @@ package struct Guardian: Sendable {
             return noteClosed()
         case .fenceFoundOpen:
             return noteFoundOpen()
-        case .fenceOpened(let isOpen):
-            return noteOpened(isOpen, at: now)
+        case .fenceOpened(let deadline):
+            return noteOpened(until: deadline, at: now)
+        case .fenceLapsed:
+            noteLapse(at: now)
+            return []
+        case .promoted(let hook, let epoch):
+            promotions.noteDone(hook, in: epoch)
+            return review(at: now)
         case .hostPaused:
-            return distrustClock()
+            return distrustClock(at: now)
         case .woken:
             return review(at: now)
         }
@@ -135,6 +158,7 @@ package struct Guardian: Sendable {
         at now: Instant
     ) -> [Effect] {
         var effects: [Effect] = []
+        let before = (highestEpoch, proposalHeard)
         if answer.assignment.epoch > highestEpoch {
             highestEpoch = answer.assignment.epoch
             effects.append(.remember(highestEpoch))
@@ -146,6 +170,9 @@ package struct Guardian: Sendable {
         if let grant = answer.grant, answer.assignment.region == region {
             count(grant, from: controller, report: report, at: now)
         }
+        promotions.take(answer.awaitedPromotions, in: answer.assignment.epoch)
+        // A fence that closes on the news of a proposal or of a later epoch does so by plan.
+        if before != (highestEpoch, proposalHeard), isLifted, leaseEnd(at: now) == nil { return effects + fence() }
         return effects + review(at: now)
     }
 
@@ -171,29 +198,37 @@ package struct Guardian: Sendable {
         let end = leaseEnd(at: now)
         switch fenceState {
         case .fenced: return end.map { lift(until: $0, at: now) } ?? []
-        case .opening:
+        case .withheld:
             guard let end else { return fence() }
+            return isDue(until: end, at: now) || !promotions.isWaiting(in: highestEpoch) ? lift(until: end, at: now) : [.wake(at: end)]
+        case .opening:
+            guard let end else { return fence(unplanned: .leaseExpired, at: now) }
             return [.wake(at: end)]
         case .open:
-            guard let end else { return fence() }
+            guard let end else { return fence(unplanned: .leaseExpired, at: now) }
+            guard now < confirmedUntil else { return fence(unplanned: .renewalFailed, at: now) }
             return stay(open: end, at: now)
         case .closing: return []
         }
     }
 
     private mutating func lift(until end: Instant, at now: Instant) -> [Effect] {
-        fenceState = .opening
+        fenceState = promotions.isWaiting(in: highestEpoch) ? .withheld : .opening
         let promise = min(end, now + Self.longestPromise)
         promisedUntil = promise
+        guard fenceState == .opening else { return [.saveLeaseForSuccessor(bequest(at: now)), .wake(at: promise)] }
         return [.saveLeaseForSuccessor(bequest(at: now)), .open(until: promise), .wake(at: promise)]
     }
 
     /// A long lease is passed on to the fence in pieces, each when a third of the last one is over.
-    private mutating func stay(open end: Instant, at now: Instant) -> [Effect] {
+    private func isDue(until end: Instant, at now: Instant) -> Bool {
         let promised = promisedUntil ?? .boot
+        return end <= now + Self.longestPromise ? end > promised : now + Self.longestPromise * 2 / 3 >= promised
+    }
+
+    private mutating func stay(open end: Instant, at now: Instant) -> [Effect] {
+        guard isDue(until: end, at: now) else { return [.wake(at: min(end, promisedUntil ?? .boot))] }
         let promise = min(end, now + Self.longestPromise)
-        let isDue = promise == end ? end > promised : now + Self.longestPromise * 2 / 3 >= promised
-        guard isDue else { return [.wake(at: min(end, promised))] }
         promisedUntil = promise
         return [.saveLeaseForSuccessor(bequest(at: now)), .extend(until: promise), .wake(at: promise)]
     }
@@ -206,8 +241,27 @@ package struct Guardian: Sendable {
     /// again: `fenceClosed` is reported after both.
     private mutating func fence() -> [Effect] {
         fenceState = .closing
-        promisedUntil = nil
+        (promisedUntil, confirmedUntil) = (nil, .boot)
         return [.close, .saveLeaseForSuccessor(nil)]
+    }
+
+    /// It counts only if the fence had been open. That stopped writes by itself when its permission ended, if that was earlier.
+    private mutating func fence(unplanned cause: UnplannedClosings.Cause, at now: Instant) -> [Effect] {
+        if confirmedUntil > .boot { closings.noteClosed(by: cause, under: highestEpoch, at: min(now, confirmedUntil)) }
+        return fence()
+    }
+
+    private mutating func noteLapse(at now: Instant) {
+        guard fenceState == .open else { return }
+        closings.noteClosed(by: .renewalFailed, under: highestEpoch, at: now)
+    }
+
+    /// Whether there is something to close.
+    private var isLifted: Bool {
+        switch fenceState {
+        case .withheld, .opening, .open: true
+        case .fenced, .closing: false
+        }
     }
 
     private mutating func noteClosed() -> [Effect] {
@@ -235,18 +289,17 @@ package struct Guardian: Sendable {
     ///
     /// A fence that is closing already is not closed twice: the second end of it could come when the fence had opened between
     /// the two, and would be taken for the end of a third.
-    private mutating func distrustClock() -> [Effect] {
+    private mutating func distrustClock(at now: Instant) -> [Effect] {
         forgetGrants()
-        switch fenceState {
-        case .opening, .open: return fence()
-        case .fenced, .closing: return []
-        }
+        return isLifted ? fence(unplanned: .clockJumped, at: now) : []
     }
 
-    private mutating func noteOpened(_ isOpen: Bool, at now: Instant) -> [Effect] {
-        guard fenceState.allowsWrites, fenceState != .closing else { return [] }
-        guard isOpen, leaseEnd(at: now) != nil else { return fence() }
-        fenceState = .open
+    private mutating func noteOpened(until deadline: Instant?, at now: Instant) -> [Effect] {
+        guard fenceState == .opening || fenceState == .open else { return [] }
+        guard leaseEnd(at: now) != nil else { return fence(unplanned: .leaseExpired, at: now) }
+        guard let deadline else { return fence(unplanned: .renewalFailed, at: now) }
+        (fenceState, confirmedUntil) = (.open, deadline)
+        closings.noteOpen(at: now)
         return review(at: now)
     }
 }
@@ -256,7 +309,7 @@ extension Guardian.FenceState {
     package var allowsWrites: Bool {
         switch self {
         case .fenced: false
-        case .opening, .open, .closing: true
+        case .withheld, .opening, .open, .closing: true
         }
     }
 }
@@ -320,7 +373,8 @@ extension Guardian {
             application: application,
             epoch: highestEpoch,
             controllerSet: controllerSet,
-            deadlines: held.mapValues { min($0.deadline, now + Self.longestPromise) }
+            deadlines: held.mapValues { min($0.deadline, now + Self.longestPromise) },
+            awaitedPromotions: fenceState == .withheld ? promotions.hooks : nil
         )
     }
 
@@ -332,15 +386,25 @@ extension Guardian {
             fencedSince: fenceState.fencedSince,
             remaining: leaseEnd(at: now).map { $0 - now },
             margin: margin(at: now),
-            held: grants.filter { isLive($0.value, at: now) }.mapValues(\.report)
+            held: grants.filter { isLive($0.value, at: now) }.mapValues(\.report),
+            pending: leaseEnd(at: now) == nil || fenceState.fencedSince != nil || openUntil(at: now) != nil
+                ? nil : fenceState == .withheld ? .promotion : .fence,
+            closings: closings.report(at: now)
         )
     }
+
+    /// Until when writes are known to get through: the lease lasts, and the fence has confirmed it. `nil` if that is not so now.
+    package func openUntil(at now: Instant) -> Instant? {
+        now < confirmedUntil ? leaseEnd(at: now).map { min($0, confirmedUntil) } : nil
+    }
+
+    package var unplannedClosings: Int { closings.count }
 
     /// Whether `/active` answers 200: this region is active, the runbook has activated it, and the fence is open.
     package func isActive(at now: Instant) -> Bool {
         guard let assignment, assignment.region == region, assignment.epoch == highestEpoch, assignment.isActivated
         else { return false }
-        return fenceState == .open && leaseEnd(at: now) != nil
+        return fenceState == .open && openUntil(at: now) != nil
     }
 }
 
@@ -349,7 +413,7 @@ extension Guardian.FenceState {
     package var fencedSince: ReportNumber? {
         switch self {
         case .fenced(let since): since
-        case .opening, .open, .closing: nil
+        case .withheld, .opening, .open, .closing: nil
         }
     }
 }

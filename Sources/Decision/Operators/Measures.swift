@@ -113,6 +113,12 @@ extension Operators {
             labels,
             Double(questions)
         )
+        metrics.counter(
+            "application_fence_closings_total",
+            "Times that a fence of its active region closed unplanned.",
+            labels,
+            state.fences.closings
+        )
         metrics.gauge(
             "application_drills_overdue",
             "Drills that have not succeeded for too long.",

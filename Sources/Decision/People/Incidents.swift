@@ -158,7 +158,7 @@ extension IncidentSubject {
             switch self {
             case .region(let region, _), .verdict(let region, _): "explain \(region)"
             case .execution(let execution, _): "executions show \(execution)"
-            case .guardians, .fence, .check, .verdicts, .leases: "agents"
+            case .guardians, .fence, .fenceClosings, .check, .verdicts, .leases: "agents"
             case .exposure(let application): "objectives \(application)"
             case .dnsNeighbours, .obstacles, .controller, .certificates, .shortages: "ready"
             case .drill: "drill list"

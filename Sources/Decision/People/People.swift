@@ -35,6 +35,7 @@ struct People: Room {
     var controllers = ControllerPages()
     var store = StoreWatch()
     var guardians = GuardianWatch()
+    var fencePages = FencePages()
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
     var lossWatch = LossWatch()
@@ -103,6 +104,7 @@ struct People: Room {
         pageAboutChecks()
         pageAboutThinLeases()
         pageAboutLostGuardians()
+        reviewFences()
         // These write records that a member which waits for its upgrade could not read.
         let isReadByAll = member.olderMember == nil
         if isReadByAll {
@@ -130,7 +132,7 @@ struct People: Room {
             watch.agents.all(where: \.isTroubled).allSatisfy(\.notRunSince.isEmpty)
         else { return now.instant }
         let news = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
-        let pages = news.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues
+        let pages = news.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues + fenceDues
         return min(due, first(of: pages + storeDues + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
     }
 
@@ -140,6 +142,6 @@ struct People: Room {
         hostWatch.stopLeading()
         lossWatch.stopLeading()
         (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
-        (store, guardians, infrastructureSeenAt) = (StoreWatch(), GuardianWatch(), nil)
+        (store, guardians, fencePages, infrastructureSeenAt) = (StoreWatch(), GuardianWatch(), FencePages(), nil)
     }
 }

@@ -326,7 +326,7 @@ extension IncidentSubject {
     fileprivate var endsPeace: Bool {
         switch self {
         case .region, .verdict, .dns, .execution, .leases, .guardians, .fence, .restored, .verdicts, .quorum,
-            .certificates:
+            .certificates, .fenceClosings:
             true
         case .dnsNeighbours, .check, .drill, .exposure, .obstacles, .controller, .store, .shortages: false
         }

@@ -216,11 +216,11 @@ package struct AgentView: Hashable, Sendable {
 
     /// Whether writes can pass its fence: it was open when last heard of, and the lease that it had then has not ended.
     func isOpen(for application: ApplicationID, at now: Instant) -> Bool {
-        guard let lease = lease(of: application), lease.fencedSince == nil else { return false }
+        guard let lease = lease(of: application), lease.fencedSince == nil, lease.pending == nil else { return false }
         return lease.remaining.map { now - heardAt < $0 } ?? true
     }
 
-    package func isFenced(for application: ApplicationID) -> Bool { lease(of: application)?.fencedSince != nil }
+    package func isFenced(for application: ApplicationID) -> Bool { lease(of: application)?.isClosed == true }
 
     /// Its timers run late: its reports about others may reflect its own trouble.
     package var isStarved: Bool { report?.host.isStarved ?? false }
@@ -260,7 +260,7 @@ extension AgentReport {
         }
         for (lease, old) in zip(leases, older.leases) {
             guard lease.application == old.application else { return nil }
-            if lease.fencedSince != old.fencedSince { news.insert(lease.application) }
+            if lease.fencedSince != old.fencedSince || lease.pending != old.pending { news.insert(lease.application) }
         }
         return news
     }

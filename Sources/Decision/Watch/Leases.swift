@@ -112,7 +112,10 @@ extension Watch {
             hasSoundFence: agent.hasSoundFence(for: plan) && !agent.isDrained
         )
         let answered = leases.keepers.change(application) { $0.answer(to: guardian, at: member.now.instant) }
-        guard let (answer, effects) = answered else { return nil }
+        guard case (var answer, let effects)? = answered else { return nil }
+        if !answer.assignment.isActivated, answer.assignment.region == agent.region, let state = cluster.applications[application] {
+            answer.awaitedPromotions = cluster.awaitedPromotions(of: state, under: answer.assignment)
+        }
         // The others still count on no such grant: the next look corrects that.
         if answer.grant != nil, verdicts.published?.withoutGrant?.contains(application) ?? false {
             lookAgain()

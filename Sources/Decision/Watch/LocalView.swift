@@ -67,7 +67,7 @@ struct LocalView: Hashable, Sendable {
         _ agents: [AgentView]
     ) -> Bool {
         let leases = heard.compactMap { agents[$0].lease(of: application) }
-        if leases.contains(where: { $0.fencedSince != nil }) { return true }
+        if leases.contains(where: \.isClosed) { return true }
         guard !heard.isEmpty, leases.isEmpty else { return false }
         let isMissing = Set(missing)
         let guardians = own.filter { agents[$0].lease(of: application) != nil }

@@ -15,8 +15,10 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
     case leases
     /// Guardians of an active region that are gone, however many, while others keep it healthy.
     case guardians(RegionID)
-    /// A closed fence that was found open behind its agent's back.
+    /// A closed fence that did not hold: it was found open, or a database committed behind it.
     case fence(AgentID, ApplicationID)
+    /// Fences of the active region that close again and again, or for long, although no move calls for it.
+    case fenceClosings(ApplicationID)
     /// A check that some agents cannot run, or that is down and makes no verdict.
     case check(CheckID, ApplicationID)
     /// A drill that failed, or that has not succeeded for too long.
@@ -43,7 +45,7 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
     private enum CodingKeys: String, CodingKey {
         case region, verdict, dns, execution, leases, guardians, fence, check, drill, exposure, obstacles, restored,
             verdicts
-        case controller, store, certificates, shortages, quorum
+        case controller, store, certificates, shortages, quorum, fenceClosings
         /// As journals have it.
         case dnsNeighbours = "dnsKey"
     }
@@ -52,7 +54,8 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
         switch self {
         case .region(_, let application), .dns(_, let application), .dnsNeighbours(_, let application),
             .execution(_, let application), .fence(_, let application), .check(_, let application),
-            .drill(_, let application), .exposure(let application), .restored(let application):
+            .drill(_, let application), .exposure(let application), .restored(let application),
+            .fenceClosings(let application):
             application
         case .verdict, .leases, .guardians, .obstacles, .verdicts, .controller, .store, .certificates, .shortages,
             .quorum:
@@ -71,6 +74,7 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
         case .leases: "holdfast/leases"
         case .guardians(let region): "holdfast/region/\(region)/guardians"
         case .fence(let agent, let application): "holdfast/\(application)/fence/\(agent)"
+        case .fenceClosings(let application): "holdfast/\(application)/fence-closings"
         case .check(let check, let application): "holdfast/\(application)/check/\(check)"
         case .drill(let drill, let application): "holdfast/\(application)/drill/\(drill)"
         case .exposure(let application): "holdfast/\(application)/exposure"

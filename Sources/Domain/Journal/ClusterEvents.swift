@@ -31,12 +31,20 @@ extension ControllersEvent {
 package enum AgentEvent: Hashable, Codable, Sendable {
     case enrolled(agent: AgentID, region: RegionID)
     case drained(agent: AgentID, isDrained: Bool, by: OperatorName, reason: String)
+    case fence(agent: AgentID, application: ApplicationID, FenceEvent)
 }
 
 extension AgentEvent {
+    var application: ApplicationID? {
+        switch self {
+        case .enrolled, .drained: nil
+        case .fence(_, let application, _): application
+        }
+    }
+
     var author: OperatorName? {
         switch self {
-        case .enrolled: nil
+        case .enrolled, .fence: nil
         case .drained(_, _, let by, _): by
         }
     }
@@ -46,6 +54,7 @@ extension AgentEvent {
         case .enrolled(let agent, let region): "agent \(agent) of \(region) enrolled"
         case .drained(let agent, let isDrained, let by, let reason):
             "agent \(agent) \(isDrained ? "drained" : "back in use") by \(by): \(reason)"
+        case .fence(let agent, let application, let event): "the fence of agent \(agent) for \(application) \(event.summary)"
         }
     }
 }

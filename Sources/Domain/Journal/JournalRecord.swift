@@ -66,7 +66,8 @@ package enum JournalEvent: Hashable, Sendable {
         case .question(let event): event.application
         case .dns(let event): event.application
         case .followUp(let event): event.application
-        case .controllers, .agent, .incident, .notification, .exposure, .access: nil
+        case .agent(let event): event.application
+        case .controllers, .incident, .notification, .exposure, .access: nil
         }
     }
 
@@ -193,11 +194,13 @@ extension JournalEvent: Codable {
 /// controller could never lead again.
 package enum JournalKinds {
     /// Raise it with every new kind of event or subject, and tell ``JournalEvent/readable(by:)`` what earlier readers get.
-    package static let newest = 4
+    package static let newest = 5
     /// From these on a reader knows all pages, follow-ups and approvals.
     package static let people = 3
     /// From these on it knows tokens and keys.
     package static let access = 4
+    /// From these on it knows what agents find out about their fences.
+    package static let fences = 5
 }
 
 extension JournalEvent {
@@ -209,7 +212,8 @@ extension JournalEvent {
             return .incident(.opened(id: id, subject: .quorum, title: title))
         }
         let note = JournalEvent.incident(.noted(id: incident ?? "none", text: summary, by: author))
-        if case .access = self { return note }
+        if case .agent(.fence) = self { return note }
+        if case .access = self, kinds < JournalKinds.access { return note }
         guard kinds < 2 else { return self }
         switch self {
         case .followUp, .access, .incident(.handedOver), .incident(.escalated), .incident(.announced): return note
@@ -228,6 +232,7 @@ extension JournalEvent {
 extension IncidentSubject {
     fileprivate func isReadable(by kinds: Int) -> Bool {
         switch self {
+        case .fenceClosings: kinds >= JournalKinds.fences
         case .certificates, .shortages: kinds >= 3
         case .obstacles, .controller, .store: kinds >= 2
         case .region, .verdict, .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill,

@@ -18,17 +18,21 @@ package struct InheritedLease: Hashable, Codable, Sendable {
     package var epoch: Epoch
     package var controllerSet: ControllerSetDescription
     package var deadlines: [ControllerID: Instant]
+    /// The promotions that the fence was kept closed for; `nil` where it was open.
+    package var awaitedPromotions: [HookName]?
 
     package init(
         application: ApplicationID,
         epoch: Epoch,
         controllerSet: ControllerSetDescription,
-        deadlines: [ControllerID: Instant]
+        deadlines: [ControllerID: Instant],
+        awaitedPromotions: [HookName]? = nil
     ) {
         self.application = application
         self.epoch = epoch
         self.controllerSet = controllerSet
         self.deadlines = deadlines
+        self.awaitedPromotions = awaitedPromotions
     }
 }
 

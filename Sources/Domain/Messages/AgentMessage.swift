@@ -67,6 +67,8 @@ package struct FenceDescription: Hashable, Codable, Sendable {
     package var hasStandbys: Bool?
     /// How clients can go on writing while it is closed; `nil` where its agent knows of no way.
     package var gap: String?
+    /// The last time that a database committed behind it, since the agent's process began.
+    package var breach: FenceBreach?
 
     package init(
         application: ApplicationID,
@@ -76,7 +78,8 @@ package struct FenceDescription: Hashable, Codable, Sendable {
         ports: [UInt16]? = nil,
         addresses: [String]? = nil,
         hasStandbys: Bool? = nil,
-        gap: String? = nil
+        gap: String? = nil,
+        breach: FenceBreach? = nil
     ) {
         self.application = application
         self.kind = kind
@@ -86,6 +89,7 @@ package struct FenceDescription: Hashable, Codable, Sendable {
         self.addresses = addresses
         self.hasStandbys = hasStandbys
         self.gap = gap
+        self.breach = breach
     }
 }
 
@@ -123,6 +127,14 @@ package struct AgentReport: Hashable, Sendable {
 
 /// The state of the write lease of one guarded application.
 package struct LeaseReport: Hashable, Codable, Sendable {
+    /// Why a guardian that holds the lease lets no writes through, or does not know that it does.
+    package enum Pending: String, Hashable, Codable, Sendable, CaseIterable {
+        /// The fence has not confirmed that it is open.
+        case fence
+        /// The fence stays closed until the host's database is promoted.
+        case promotion
+    }
+
     package var application: ApplicationID
     /// The highest epoch that the guardian has ever seen.
     package var highestEpoch: Epoch
@@ -135,6 +147,9 @@ package struct LeaseReport: Hashable, Codable, Sendable {
     /// The report that each controller's live grant answers; zero for one that the process before has left. Controllers outside
     /// of the set are among them: they grant too, so that the set can change without a gap.
     package var held: [ControllerID: ReportNumber]
+    package var pending: Pending?
+    /// `nil` while there was none.
+    package var closings: UnplannedClosings?
 
     package init(
         application: ApplicationID,
@@ -142,7 +157,9 @@ package struct LeaseReport: Hashable, Codable, Sendable {
         fencedSince: ReportNumber?,
         remaining: Duration?,
         margin: Int,
-        held: [ControllerID: ReportNumber] = [:]
+        held: [ControllerID: ReportNumber] = [:],
+        pending: Pending? = nil,
+        closings: UnplannedClosings? = nil
     ) {
         self.application = application
         self.highestEpoch = highestEpoch
@@ -150,7 +167,12 @@ package struct LeaseReport: Hashable, Codable, Sendable {
         self.remaining = remaining
         self.margin = margin
         self.held = held
+        self.pending = pending
+        self.closings = closings
     }
+
+    /// Whether clients are kept out, as far as the guardian knows, and not for a promotion. It proves nothing: only ``fencedSince`` does.
+    package var isClosed: Bool { fencedSince != nil || pending == .fence }
 }
 
 /// The state of the agent's host, so that a busy host does not look like a dead region.

@@ -42,17 +42,21 @@ package struct LeaseAnswer: Hashable, Sendable {
     /// The open proposal to end this epoch, which asks its guardians to fence.
     package var openProposal: ProposalNumber?
     package var grant: Grant?
+    /// The hooks of promotions that the move to this epoch's region has yet to run there.
+    package var awaitedPromotions: [HookName]
 
     package init(
         application: ApplicationID,
         assignment: Assignment,
         openProposal: ProposalNumber? = nil,
-        grant: Grant? = nil
+        grant: Grant? = nil,
+        awaitedPromotions: [HookName] = []
     ) {
         self.application = application
         self.assignment = assignment
         self.openProposal = openProposal
         self.grant = grant
+        self.awaitedPromotions = awaitedPromotions
     }
 }
 

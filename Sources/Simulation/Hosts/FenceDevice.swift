@@ -142,7 +142,7 @@ struct SimulatedFence: Fence {
     }
 
     func open(until deadline: Instant) async -> Bool { await order(until: deadline) }
-    func extend(until deadline: Instant) async -> Bool { await order(until: deadline) }
+    func extend(until deadline: Instant) async -> Renewal { await order(until: deadline) ? .inTime : .failed }
 
     private func order(until deadline: Instant) async -> Bool {
         await process.wait(orWhenGone: false) { answer in

@@ -136,6 +136,9 @@ import Testing
         Hindrance(.dataLoss, "the loss would be above the RPO") { $0.recoveryPoint = .seconds(59) },
         Hindrance(.dataLoss, "the loss is not known, though a check measures it") { $0.loss = nil },
         Hindrance(.readiness, "a check of the target is down") { $0.target.failingChecks = ["ready"] },
+        Hindrance(.readiness, "clients can bypass a fence of the source, and the move does not fence its server") {
+            $0.fenceGap = FenceGap(agent: "a1", region: "a", text: "role shop bypasses the fence")
+        },
         Hindrance(.readiness, "the target's database is no standby") { $0.target.databasesWithoutSource = ["main"] },
         Hindrance(.readiness, "the database that a planned move would fence takes no writes") {
             $0.unfenceableDatabases = ["main"]

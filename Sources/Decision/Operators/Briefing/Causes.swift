@@ -40,9 +40,16 @@ extension Briefer {
         let closed = recovery.activeGuardians(of: state).filter { !$0.isOpen(for: application, at: now.instant) }
         return closed.map { agent in
             agent.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
-                ? "the fence of agent \(agent.id) is closed, so its host refuses writes"
+                ? "the fence of agent \(agent.id) is closed\(cause(ofClosingAt: agent)), so its host refuses writes"
                 : "agent \(agent.id) is silent, so its host probably refuses writes"
         }
+    }
+
+    private func cause(ofClosingAt agent: AgentView) -> String {
+        guard let closings = agent.lease(of: application)?.closings, closings.lasted == nil,
+            closings.epoch == state.assignment.epoch
+        else { return "" }
+        return " because \(closings.cause.summary)"
     }
 
     /// What is wrong with the standbys, or with the way to them.

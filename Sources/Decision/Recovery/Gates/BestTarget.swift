@@ -15,6 +15,8 @@ extension Recovery {
         var isAboutPlaces = false
         /// The execution that has prepared this very move, and does not stand in its way.
         var preparation: ExecutionID?
+        /// `holdfast ready` lists the gaps of all regions itself.
+        var weighsFenceGaps = true
     }
 
     /// The most advanced target that no gate denies, or else the most advanced of those with the fewest denials.
@@ -88,7 +90,8 @@ extension Recovery {
             now: now.wall,
             otherStandby: otherStandbys(than: target, for: intent.cause, state).first(where: \.isSynchronous),
             rollback: rollback(to: target, state),
-            isSourceLost: isActiveRegionLost(state)
+            isSourceLost: isActiveRegionLost(state),
+            fenceGap: fenceGap(inSourceOf: intent, state)
         )
     }
 

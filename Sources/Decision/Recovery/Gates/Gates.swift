@@ -38,6 +38,8 @@ package struct GateInputs: Sendable {
     var rollback: Rollback?
     /// Whether a move to the source cannot be finished, and no server there can be followed.
     var isSourceLost = false
+    /// How clients of the source could go on writing after the move.
+    var fenceGap: FenceGap?
 }
 
 /// How ready a target is.
@@ -210,13 +212,20 @@ extension GateInputs {
     fileprivate var readinessDenial: String? {
         guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else { return oldPrimaryDenial }
         guard !overrides(.readiness), !isRollback else { return nil }
+        // Before all else that the same override would pass.
+        if let fenceGap {
+            return """
+                the fence of \(source) has a gap, so both regions could take writes (\(fenceGap.summary)); once its database or those \
+                clients are stopped: --override \(GateOverride.readiness.rawValue)
+                """
+        }
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"
             let news = target.isRecovering ? ", but pass again: try again in a moment" : ""
             // Most health pages ask the database, which Holdfast itself keeps closed.
             let cause = target.pagesNeverUp.first.map {
-                "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not"
+                "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not, or only_active: true"
             }
             return "checks of \(target.region) are down: \(failing)\(news)\(cause ?? "") (\(remedy))"
         }

@@ -150,7 +150,9 @@ extension Recovery {
         let cause = FailoverCause.failover(OperatorOrder(by: "", reason: ""))
         let targets = state.plan.targets(from: state.assignment.region)
         let choices = (targets.isEmpty ? [nil] : targets.map(Optional.some)).map { target in
-            bestTarget(for: Intent(application: state.plan.application, cause: cause, target: target))
+            bestTarget(
+                for: Intent(application: state.plan.application, cause: cause, target: target, weighsFenceGaps: false)
+            )
         }
         let open = choices.first(where: \.denials.isEmpty)
         let target = (open ?? choices.first)?.target
@@ -283,16 +285,6 @@ extension Recovery {
         }
         (plan.scenarios, plan.checks) = ([scenario], [])
         return Lint.obstacles(to: plan, facts: watch.equipment(for: plan))
-    }
-
-    /// Where clients get around a closed fence, both sides may take writes.
-    func gapsInFences(_ state: ApplicationState) -> [FoundObstacle] {
-        guard state.plan.fencing != .none else { return [] }
-        return watch.agents.allWithGaps.filter { $0.isConnected && !$0.isDrained }.compactMap { agent in
-            let fence = agent.hello?.fences.first { $0.application == state.plan.application }
-            let view = fence?.gap.map { ReadinessView.Obstacle("agent \(agent.id) in \(agent.region): \($0)") }
-            return view.map { FoundObstacle(.fence, $0, regions: [agent.region]) }
-        }
     }
 
     /// Hooks that only agents have which are gone; one that may be about to return is waited for.

@@ -1,0 +1,113 @@
+import Domain
+import Host
+import NFTables
+
+/// A fence's tables in the kernel: installs them, changes their permission, and reads back what is really there. All of it blocks.
+struct InstalledRuleset: Sendable {
+    private let ruleset: NFTablesRuleset
+    private let clock = SystemTime()
+    /// The rules as the kernel printed them right after their installation.
+    private var installed: [Table: [String]] = [:]
+    /// Since when they have been in place without a break, as far as is known.
+    private var installedAt: Instant?
+
+    init(_ ruleset: NFTablesRuleset) { self.ruleset = ruleset }
+
+    /// Without that of the family `bridge`, where the kernel lacks it.
+    private var tables: [Table] { ruleset.tables.filter { installed[$0] != nil } }
+
+    /// Removes the permission, and restores the rules if they were changed.
+    ///
+    /// - Returns: whether the fence was closed already; `nil` the first time, when there is nothing to compare it with.
+    mutating func close(by filter: PacketFilter) throws(FilterFailure) -> Bool? {
+        let isKnown = installedAt != nil
+        if try isIntact(by: filter), try permissions(by: filter).allSatisfy({ $0 == nil }) { return true }
+        try restore(by: filter)
+        try filter.commit(ruleset.closing(of: tables))
+        return isKnown ? false : nil
+    }
+
+    /// Permits writes until the deadline, and at most `limit` beyond it. Restores the rules if they were changed.
+    ///
+    /// - Returns: whether the permission had run out before; `nil` if it is not in effect now.
+    mutating func permit(
+        until deadline: Instant,
+        within limit: Duration,
+        by filter: PacketFilter
+    ) throws(FilterFailure) -> Bool? {
+        try restore(by: filter)
+        // Tables that had to be made again were missing, and let everything through.
+        let isNew = installedAt.map { clock.instant - $0 < limit } ?? true
+        try filter.commit(ruleset.beginningOfRenewal(within: limit))
+        let hasLapsed = try permissions(by: filter).contains(nil) && !isNew
+        let rest = clock.instant.duration(to: deadline)
+        guard rest >= PacketFilter.tick else { return nil }
+        try filter.commit(ruleset.endOfRenewal(for: rest, of: tables))
+        let latest = deadline + limit + PacketFilter.tick
+        let asked = clock.instant
+        let isInEffect = try permissions(by: filter).allSatisfy { $0?.expiresIn.map { asked + $0 <= latest } ?? false }
+        return isInEffect ? hasLapsed : nil
+    }
+
+    private func permissions(by filter: PacketFilter) throws(FilterFailure) -> [PacketFilter.Element?] {
+        try tables.map { table throws(FilterFailure) in
+            try filter.element(TimedSet.tcp, of: NFTablesRuleset.lease, in: table)
+        }
+    }
+
+    // MARK: Clients
+
+    /// Whether the rules have seen a packet of a client that is known to have sent one at that time; `nil` where that cannot be told.
+    func hasSeen(_ key: [UInt8], in set: TimedSet, activeAt: Instant, by filter: PacketFilter) throws(FilterFailure) -> Bool? {
+        for table in ruleset.tables where try filter.element(key, of: set, in: table) != nil { return true }
+        guard clock.instant - activeAt < NFTablesRuleset.clientMemory, try hasRecorded(since: activeAt, by: filter) else {
+            return nil
+        }
+        // A set that is full records no more, and keeps expired elements for a while.
+        for table in ruleset.tables where try filter.elements(of: set, in: table).count > TimedSet.capacity / 2 { return nil }
+        return false
+    }
+
+    private func hasRecorded(since time: Instant, by filter: PacketFilter) throws(FilterFailure) -> Bool {
+        // `--check` installs nothing, and reads the tables of the running agent.
+        guard !installed.isEmpty else {
+            return try filter.rules(of: ruleset.inet)?.contains { $0.contains(NFTablesRuleset.clients4.name) } ?? false
+        }
+        guard let installedAt, installedAt < time else { return false }
+        return try isIntact(by: filter)
+    }
+
+    // MARK: Rules
+
+    private func isIntact(by filter: PacketFilter) throws(FilterFailure) -> Bool {
+        for table in tables where try filter.rules(of: table) != installed[table] { return false }
+        return installedAt != nil
+    }
+
+    /// A renewal changes no rule otherwise: before Linux 6.4 that validates all other tables too.
+    private mutating func restore(by filter: PacketFilter) throws(FilterFailure) {
+        guard try !isIntact(by: filter) else { return }
+        installedAt = nil
+        try install(ruleset.inet, by: filter)
+        do throws(FilterFailure) {
+            if ruleset.tables.contains(ruleset.bridge) {
+                try install(ruleset.bridge, by: filter)
+            } else if try filter.rules(of: ruleset.bridge) != nil {
+                // From an earlier definition of the fence.
+                try filter.commit(ruleset.removal(of: ruleset.bridge))
+            }
+        } catch {
+            // Clients on a bridge are then reported as bypassing the fence.
+            guard error.isUnsupported, installed[ruleset.bridge] == nil else { throw error }
+        }
+        installedAt = clock.instant
+    }
+
+    private mutating func install(_ table: Table, by filter: PacketFilter) throws(FilterFailure) {
+        do throws(FilterFailure) { try filter.commit(ruleset.installation(of: table)) } catch {
+            // A table of another structure cannot be repaired in place.
+            try filter.commit(ruleset.removal(of: table) + ruleset.installation(of: table))
+        }
+        installed[table] = try filter.rules(of: table) ?? []
+    }
+}

@@ -1,0 +1,87 @@
+import Domain
+import Logging
+import Ports
+import PostgreSQL
+import Synchronization
+
+/// An nftables fence, and beside it the fence inside those databases of this host that have one: that covers the Unix socket.
+///
+/// Which databases have one is not configured. `holdfast-agent fence install` marks them in the server, so standbys inherit both the fence and
+/// the mark, and no region can be left with a fence that its agent does not open.
+package final class LayeredFence: Fence {
+    /// A database of one of the host's servers.
+    struct Database: Hashable {
+        let server: DatabaseName
+        let name: String
+    }
+
+    let ports: NFTablesFence
+    private let tables = Mutex<[Database: PostgresFence]>([:])
+    private let log: Logger
+
+    init(_ ports: NFTablesFence, log: Logger) {
+        self.ports = ports
+        self.log = log
+    }
+
+    /// Takes over which databases of a server have the fence. A new one gets its first order with the next order of this fence.
+    ///
+    /// - Parameters:
+    ///   - names: the databases.
+    ///   - server: its name in agent.yaml.
+    ///   - probe: knows how to connect.
+    func adopt(_ names: [String], of server: DatabaseName, by probe: ActivityProbe) {
+        tables.withLock { tables in
+            tables = tables.filter { $0.key.server != server || names.contains($0.key.name) }
+            for name in names where tables[Database(server: server, name: name)] == nil {
+                tables[Database(server: server, name: name)] = PostgresFence(
+                    beside: ports.description,
+                    at: { () throws(PostgresFailure) in try probe.place(of: name) },
+                    log: log
+                )
+            }
+        }
+    }
+
+    func tables(in database: Database) -> PostgresFence? { tables.withLock { $0[database] } }
+
+    package var description: FenceDescription {
+        var description = ports.description
+        description.defect = description.defect ?? tables.withLock { $0.values.compactMap(\.description.defect).min() }
+        return description
+    }
+
+    package var closesByDeadline: Bool { true }
+    package var closesAgainEvery: Duration { ports.closesAgainEvery }
+
+    package func close() async {
+        await ports.close()
+        _ = await ofTables { await $0.close() }
+    }
+
+    package func closeAgain() async -> ClosedAgain {
+        let found = await ports.closeAgain()
+        _ = await ofTables { await $0.closeAgain() }
+        return found
+    }
+
+    package func open(until deadline: Instant) async -> Bool {
+        guard await ports.open(until: deadline) else { return false }
+        return await !ofTables { await $0.open(until: deadline) }.contains(false)
+    }
+
+    package func extend(until deadline: Instant) async -> Renewal {
+        let first = await ports.extend(until: deadline)
+        guard first != .failed else { return .failed }
+        let all = await [first] + ofTables { await $0.extend(until: deadline) }
+        return [.failed, .afterLapse].first(where: all.contains) ?? .inTime
+    }
+
+    private func ofTables<Value: Sendable>(_ order: @escaping @Sendable (PostgresFence) async -> Value) async -> [Value] {
+        let fences = tables.withLock { Array($0.values) }
+        return await withTaskGroup { group in
+            for fence in fences { group.addTask { await order(fence) } }
+            return await group.reduce(into: []) { $0.append($1) }
+        }
+    }
+}

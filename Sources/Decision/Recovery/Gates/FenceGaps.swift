@@ -1,0 +1,43 @@
+import Domain
+import OperatorAPI
+
+/// A way for clients to write while an agent's fence is closed.
+struct FenceGap: Hashable, Sendable {
+    var agent: AgentID
+    var region: RegionID
+    /// The agent's words: the client, and the fix.
+    var text: String
+
+    var summary: String { "agent \(agent) in \(region): \(text)" }
+}
+
+extension Recovery {
+    /// Those of the active region outlast their agent's connection and this controller's process: they matter most when it is cut off.
+    func fenceGaps(of state: ApplicationState) -> [FenceGap] {
+        guard state.plan.fencing != .none else { return [] }
+        let reported = watch.agents.allWithGaps.map { agent in
+            (agent, agent.hello?.fences.first { $0.application == state.plan.application }?.gap)
+        }
+        let journalled = state.fences.agents.sorted { $0.key < $1.key }.compactMap { id, entry in
+            watch.agents[id].flatMap { $0.hello == nil ? ($0, entry.gap) : nil }
+        }
+        return (reported + journalled).compactMap { agent, text in
+            guard let text, !agent.isDrained, agent.isConnected || agent.region == state.assignment.region else {
+                return nil
+            }
+            return FenceGap(agent: agent.id, region: agent.region, text: text)
+        }
+    }
+
+    /// A gap through which the source could go on taking writes after the move. A planned move that fences the server itself leaves none.
+    func fenceGap(inSourceOf intent: Intent, _ state: ApplicationState) -> FenceGap? {
+        let fencesServer = state.plan.movingScenario(for: intent.cause)?.fencedDatabases.isEmpty == false
+        guard intent.weighsFenceGaps, !(intent.cause.isPlanned && fencesServer) else { return nil }
+        return fenceGaps(of: state).first { $0.region == state.assignment.region }
+    }
+
+    /// Where clients get around a closed fence, both sides may take writes.
+    func gapsInFences(_ state: ApplicationState) -> [FoundObstacle] {
+        fenceGaps(of: state).map { FoundObstacle(.fence, ReadinessView.Obstacle($0.summary), regions: [$0.region]) }
+    }
+}

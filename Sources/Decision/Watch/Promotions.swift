@@ -1,0 +1,44 @@
+import Domain
+import Runbook
+
+// Which promotions the fences of a move's target stay closed for (``AwaitedPromotions``).
+extension ClusterState {
+    /// The hooks of those that are still to come before the application is activated.
+    ///
+    /// - Parameters:
+    ///   - state: the application.
+    ///   - assignment: as the board has it, which may be ahead of the journal that this controller has read.
+    /// - Returns: none unless a move is under way.
+    func awaitedPromotions(of state: ApplicationState, under assignment: Assignment) -> [HookName] {
+        guard state.assignment.epoch >= assignment.epoch else {
+            return state.plan.scenarios.filter(\.movesRegion).flatMap(\.runbook.firstPromotions).compactMap(\.action.hook).unique
+        }
+        guard let move = openExecution(of: state.plan.application)?.state, move.header.isMove else { return [] }
+        return move.header.runbook.firstPromotions.filter { move.progress(of: $0.id)?.isDone == false }
+            .compactMap(\.action.hook).unique
+    }
+}
+
+extension [Step] {
+    /// The promotions that wait for nothing which may need the fenced ports, such as a hook that queries the standby.
+    fileprivate var firstPromotions: [Step] {
+        let graph = StepGraph(self)
+        return filter { step in
+            guard step.action.agentStep == .postgres(.promote) else { return false }
+            let before = graph.upstream(of: step.id)
+            return !contains { before.contains($0.id) && $0.mayUseTarget }
+        }
+    }
+}
+
+extension Step {
+    fileprivate var mayUseTarget: Bool {
+        if action.controllerStep == .httpVerify { return true }
+        switch action.agentStep {
+        case .hook?, .service?:
+            let place = action.with["region"]?.scalarText.flatMap { try? Template($0) }
+            return place?.onlyPath != .region(.source)
+        case .postgres?, .backupTest?, .parameterSet?, nil: return false
+        }
+    }
+}

@@ -1,0 +1,53 @@
+/// What an agent has found out about one of its fences.
+package enum FenceEvent: Hashable, Codable, Sendable {
+    /// It closed in the active region, although no move called for it.
+    case closed(RecordedClosings)
+    /// Clients can bypass it, as the text says; `nil` when they no longer can.
+    case gapChanged(String?)
+    case breached(FenceBreach)
+
+    /// What follows "the fence" in a sentence.
+    var summary: String {
+        switch self {
+        case .closed(let closings): closings.summary
+        case .gapChanged(let gap?): "has a gap: \(gap)"
+        case .gapChanged(nil): "has no gap any more"
+        case .breached(let breach): "did not hold at database \(breach.database): \(breach.summary)"
+        }
+    }
+}
+
+/// Unplanned closings of one fence since its last such record, with the facts of the latest.
+package struct RecordedClosings: Hashable, Codable, Sendable {
+    /// The agent's process, and how many closings it has counted in all.
+    package var process: ProcessNumber
+    package var count: Int
+    /// How many of them are new: more than one where no leader heard the reports between them.
+    package var times: Int
+    package var cause: UnplannedClosings.Cause
+    package var at: Timestamp
+    /// `nil` where it was still closed.
+    package var lasted: Duration?
+
+    package init(
+        process: ProcessNumber,
+        count: Int,
+        times: Int,
+        cause: UnplannedClosings.Cause,
+        at time: Timestamp,
+        lasted: Duration?
+    ) {
+        self.process = process
+        self.count = count
+        self.times = times
+        self.cause = cause
+        at = time
+        self.lasted = lasted
+    }
+
+    /// What follows "the fence" in a sentence.
+    package var summary: String {
+        let length = lasted.map { " for \(Duration.milliseconds($0.wholeMilliseconds).text)" } ?? ""
+        return "closed unplanned \(times == 1 ? "" : "\(times) times, last ")at \(at)\(length), because \(cause.summary)"
+    }
+}

@@ -1,0 +1,48 @@
+import Domain
+import FoundationEssentials
+
+/// The TCP sockets of this network namespace (proc_net(5)). Reading them blocks, and takes long on a busy host.
+package enum HostSockets {
+    /// Whether the process that has a socket at an address and port also listens on one of some ports; `nil` where no process has one.
+    package static func ownerListens(on ports: [UInt16], whoHas address: InternetAddress, port: UInt16) -> Bool? {
+        let sockets = ["tcp", "tcp6"].flatMap { table in
+            String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: longestTable) ?? [], as: UTF8.self).split(separator: "\n")
+        }.compactMap(Socket.init)
+        guard let own = sockets.first(where: { $0.port == port && $0.octets.suffix(address.octets.count) == address.octets[...] })
+        else { return nil }
+        let listeners = Set(sockets.filter { $0.isListening && ports.contains($0.port) }.map(\.link))
+        for process in ProcessEntry.all() {
+            let folder = "/proc/\(process.pid)/fd"
+            let links = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).compactMap {
+                try? FileManager.default.destinationOfSymbolicLink(atPath: "\(folder)/\($0)")
+            }
+            if links.contains(own.link) { return !listeners.isDisjoint(with: links) }
+        }
+        return nil
+    }
+
+    /// 200,000 sockets.
+    private static let longestTable = 32 << 20
+
+    private struct Socket {
+        let octets: [UInt8]
+        let port: UInt16
+        let isListening: Bool
+        /// What a file descriptor of it links to.
+        let link: String
+
+        /// From `0: 0100007F:1538 00000000:0000 0A … INODE …`, where each word of the address is in the host's byte order.
+        init?(_ line: Substring) {
+            let fields = line.split(separator: " ")
+            guard fields.count > 9 else { return nil }
+            let local = fields[1].split(separator: ":")
+            guard local.count == 2, let port = UInt16(local[1], radix: 16) else { return nil }
+            octets = stride(from: 0, to: local[0].count, by: 8).flatMap { start in
+                withUnsafeBytes(of: UInt32(local[0].dropFirst(start).prefix(8), radix: 16) ?? 0) { Array($0) }
+            }
+            self.port = port
+            isListening = fields[3] == "0A"
+            link = "socket:[\(fields[9])]"
+        }
+    }
+}

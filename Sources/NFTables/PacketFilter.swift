@@ -1,0 +1,204 @@
+import CNFTables
+import Domain
+import Glibc
+
+/// Why the kernel did not do what it was asked.
+package struct FilterFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    /// A value of `errno`.
+    package let code: Int32
+
+    package static let noMemory = FilterFailure(code: ENOMEM)
+
+    /// A table, set or element is not there.
+    package var isMissing: Bool { code == ENOENT }
+    /// The kernel lacks a family or an expression of nftables.
+    package var isUnsupported: Bool { [ENOENT, EPROTONOSUPPORT, EOPNOTSUPP, EAFNOSUPPORT].contains(code) }
+
+    package var description: String {
+        let text = String(cString: strerror(code))
+        if code == EPERM { return "\(text): the agent needs root, or CAP_NET_ADMIN" }
+        return isUnsupported ? "\(text): the kernel needs the modules nf_tables, nft_fib_inet and nft_reject_inet" : text
+    }
+}
+
+/// A netlink connection to nf_tables in the network namespace of the thread that makes it. For one thread at a time.
+///
+/// The kernel handles a request within the system call that sends it. A transaction waits there for that of any other program, without a
+/// limit; reading waits for nothing. Neither loads other tables, as nft(8) does.
+package final class PacketFilter {
+    private let descriptor: Int32
+    private var sequence: UInt32 = 0
+    private var buffer = [UInt8](repeating: 0, count: PacketFilter.longestAnswer)
+
+    /// The kernel counts timeouts in ticks, of at most this length (HZ=100). It rounds down, and older kernels take 0 for no timeout.
+    package static let tick = Duration.milliseconds(10)
+
+    package init() throws(FilterFailure) {
+        descriptor = socket(AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_CLOEXEC.rawValue), NETLINK_NETFILTER)
+        guard descriptor >= 0 else { throw FilterFailure(code: errno) }
+        // A transaction is one datagram. The first option is for where the second one is not allowed.
+        var size = Self.longestTransaction
+        for option in [SO_SNDBUF, SO_SNDBUFFORCE] { setsockopt(descriptor, SOL_SOCKET, option, &size, 4) }
+    }
+
+    deinit { close(descriptor) }
+
+    // MARK: Transactions
+
+    /// Makes all changes at one instant, or none.
+    package func commit(_ changes: [Change]) throws(FilterFailure) { try send(changes, commits: true) }
+
+    /// Asks whether the changes could be made, and makes none.
+    package func check(_ changes: [Change]) throws(FilterFailure) { try send(changes, commits: false) }
+
+    private func send(_ changes: [Change], commits: Bool) throws(FilterFailure) {
+        sequence &+= 1
+        var batch = Message.beginOfBatch.numbered(sequence)
+        for (index, change) in changes.enumerated() {
+            batch += try change.message().numbered(sequence, isAcknowledged: index == changes.count - 1)
+        }
+        // The kernel rolls back a batch without an end.
+        if commits { batch += Message.endOfBatch.numbered(sequence) }
+        try exchange(batch) { _ in }
+    }
+
+    // MARK: Reading
+
+    /// The rules of a table as text that is only good for comparing; `nil` where it is missing or dormant.
+    package func rules(of table: Table) throws(FilterFailure) -> [String]? {
+        var isAwake = false
+        try ask(try .table(NFT_MSG_GETTABLE, table)) { answer in
+            guard let object = nftnl_table_alloc() else { return }
+            defer { nftnl_table_free(object) }
+            isAwake =
+                nftnl_table_nlmsg_parse(answer, object) == 0
+                && nftnl_table_get_u32(object, UInt16(NFTNL_TABLE_FLAGS.rawValue)) & NFT_TABLE_F_DORMANT.rawValue == 0
+        }
+        guard isAwake else { return nil }
+        return try dump(try .rule(NFT_MSG_GETRULE, table, flags: NLM_F_DUMP)) { answer in
+            guard let object = nftnl_rule_alloc() else { return [] }
+            defer { nftnl_rule_free(object) }
+            guard nftnl_rule_nlmsg_parse(answer, object) == 0 else { return [] }
+            // A ruleset that was saved and loaded again has other handles.
+            for attribute in [NFTNL_RULE_HANDLE, NFTNL_RULE_POSITION] {
+                nftnl_rule_unset(object, UInt16(attribute.rawValue))
+            }
+            var text = [CChar](repeating: 0, count: Self.longestRule)
+            nftnl_rule_snprintf(&text, text.count, object, NFTNL_OUTPUT_DEFAULT.rawValue, 0)
+            return [String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)]
+        }
+    }
+
+    /// An element of a set.
+    package struct Element: Hashable, Sendable {
+        package let key: [UInt8]
+        /// `nil` if it never expires.
+        package let expiresIn: Duration?
+    }
+
+    /// The element with that key; `nil` where it has expired, or it or its set is missing.
+    package func element(_ key: [UInt8], of set: TimedSet, in table: Table) throws(FilterFailure) -> Element? {
+        var found: [Element] = []
+        try ask(try .elements(NFT_MSG_GETSETELEM, set, table, key: key)) { found += Self.elements(in: $0) }
+        return found.first
+    }
+
+    /// All elements that have not expired; none where the set is missing.
+    package func elements(of set: TimedSet, in table: Table) throws(FilterFailure) -> [Element] {
+        try dump(try .elements(NFT_MSG_GETSETELEM, set, table, flags: NLM_F_DUMP), Self.elements(in:))
+    }
+
+    private static func elements(in answer: UnsafePointer<nlmsghdr>) -> [Element] {
+        guard let object = nftnl_set_alloc() else { return [] }
+        defer { nftnl_set_free(object) }
+        guard nftnl_set_elems_nlmsg_parse(answer, object) == 0, let iterator = nftnl_set_elems_iter_create(object) else {
+            return []
+        }
+        defer { nftnl_set_elems_iter_destroy(iterator) }
+        var elements: [Element] = []
+        while let element = nftnl_set_elems_iter_next(iterator) {
+            var length: UInt32 = 0
+            let key = nftnl_set_elem_get(element, UInt16(NFTNL_SET_ELEM_KEY), &length)
+            let expiration = UInt16(NFTNL_SET_ELEM_EXPIRATION)
+            elements.append(
+                Element(
+                    key: Array(UnsafeRawBufferPointer(start: key, count: key == nil ? 0 : Int(length))),
+                    expiresIn: nftnl_set_elem_is_set(element, expiration)
+                        ? .milliseconds(nftnl_set_elem_get_u64(element, expiration)) : nil
+                )
+            )
+        }
+        return elements
+    }
+
+    /// A transaction of any program interrupts a dump, which is then repeated.
+    private func dump<Item>(
+        _ request: Message,
+        _ read: (UnsafePointer<nlmsghdr>) -> [Item]
+    ) throws(FilterFailure) -> [Item] {
+        for _ in 0..<Self.mostDumps {
+            var items: [Item] = []
+            do throws(FilterFailure) { try ask(request) { items += read($0) } } catch {
+                if error.code == EINTR { continue }
+                throw error
+            }
+            return items
+        }
+        throw FilterFailure(code: EBUSY)
+    }
+
+    /// Something that is missing has no answers.
+    private func ask(_ request: Message, _ take: (UnsafePointer<nlmsghdr>) -> Void) throws(FilterFailure) {
+        sequence &+= 1
+        do throws(FilterFailure) { try exchange(request.numbered(sequence, isAcknowledged: true), take) } catch {
+            guard error.isMissing else { throw error }
+        }
+    }
+
+    // MARK: The socket
+
+    /// Reads all answers. They are queued when `send` returns, and the next part of a dump when the last one was read.
+    private func exchange(_ request: [UInt8], _ take: (UnsafePointer<nlmsghdr>) -> Void) throws(FilterFailure) {
+        guard Glibc.send(descriptor, request, request.count, 0) == request.count else {
+            throw FilterFailure(code: errno)
+        }
+        var (failure, isAnswered) = (Int32?.none, false)
+        while true {
+            let count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT))
+            if count < 0, errno == EINTR { continue }
+            if count < 0, errno == ENOBUFS {
+                failure = failure ?? ENOBUFS
+                continue
+            }
+            guard count > 0 else { break }
+            forEachMessage(in: count) { message in
+                if message.pointee.nlmsg_flags & UInt16(NLM_F_DUMP_INTR) != 0 { failure = failure ?? EINTR }
+                guard [NLMSG_ERROR, NLMSG_DONE].contains(Int32(message.pointee.nlmsg_type)) else { return take(message) }
+                let code = -UnsafeRawPointer(message + 1).load(as: Int32.self)
+                if code != 0 { failure = failure ?? code }
+                isAnswered = true
+            }
+        }
+        if let code = failure ?? (isAnswered ? nil : ENOMSG) { throw FilterFailure(code: code) }
+    }
+
+    private func forEachMessage(in count: Int, _ take: (UnsafePointer<nlmsghdr>) -> Void) {
+        buffer.withUnsafeBytes { bytes in
+            var offset = 0
+            while let start = bytes.baseAddress, offset + MemoryLayout<nlmsghdr>.size <= count {
+                let message = (start + offset).assumingMemoryBound(to: nlmsghdr.self)
+                let length = Int(message.pointee.nlmsg_len)
+                guard length >= MemoryLayout<nlmsghdr>.size, offset + length <= count else { return }
+                if message.pointee.nlmsg_seq == sequence { take(message) }
+                offset += (length + 3) & ~3
+            }
+        }
+    }
+
+    /// The kernel sends dumps in parts of at most 32 KiB.
+    private static let longestAnswer = 32_768
+    /// Room for about 40,000 rules.
+    private static let longestTransaction: Int32 = 16 << 20
+    private static let longestRule = 1024
+    private static let mostDumps = 20
+}

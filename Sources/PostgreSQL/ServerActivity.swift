@@ -1,0 +1,136 @@
+import Domain
+
+/// One session of a client, as `pg_stat_activity` shows it.
+package struct ClientSession: Hashable, Sendable {
+    /// Where a TCP connection comes from.
+    package struct Endpoint: Hashable, Sendable {
+        package var address: InternetAddress
+        package var port: UInt16
+
+        package init(_ address: InternetAddress, port: UInt16) { (self.address, self.port) = (address, port) }
+    }
+
+    /// No other session of the server has the same.
+    package var id: String
+    package var role: String
+    package var database: String
+    /// Its `application_name`.
+    package var program: String
+    /// `nil` on the Unix socket.
+    package var endpoint: Endpoint?
+    package var isSuperuser: Bool
+    /// How long ago its client last sent a request.
+    package var idleFor: Duration
+    /// The transaction in which it has written, if that is still open.
+    package var transaction: UInt32?
+    /// Identifies its last statement, if that changes rows.
+    package var write: String?
+
+    /// Whether it is a superuser's with one of PostgreSQL's own programs, or a backup tool's.
+    package var isAdministration: Bool { isSuperuser && Self.tools.contains { program.hasPrefix($0) } }
+
+    private static let tools = ["psql", "pg_", "vacuumdb", "reindexdb", "clusterdb", "createdb", "createuser", "pgBackRest", "barman"]
+}
+
+/// Who is connected to a server, and what else the agent needs to verify its fence.
+package struct ServerActivity: Hashable, Sendable {
+    /// Without those of agents; `nil` where the role may not see other roles' sessions.
+    package var sessions: [ClientSession]?
+    /// How far its WAL is on disk; `nil` on a standby.
+    package var flushed: LogPosition?
+    package var port: UInt16
+    /// Whether other hosts can reach that port.
+    package var listensForOthers: Bool
+    /// The databases whose tables have a fence beside that of the ports, with the application of each.
+    package var tableFences: [String: ApplicationID]
+    /// Since when an agent keeps it read-only (``SystemSettings/blockWrites(since:)``).
+    package var blockedSince: Timestamp?
+}
+
+/// Samples a server's activity, several times a second if need be.
+package final class ActivityProbe: Sendable {
+    private let connection: KeptConnection
+
+    /// - Parameter place: gives the connection string.
+    package init(at place: @escaping @Sendable () throws(PostgresFailure) -> String) {
+        connection = KeptConnection(at: place)
+    }
+
+    package func sample(within limit: Duration) throws(PostgresFailure) -> ServerActivity {
+        let rows = try connection.use(within: limit) { connection throws(PostgresFailure) in
+            try connection.askPlainly(Self.question)
+        }
+        guard let server = rows.first else { throw PostgresFailure(.unreachable, "the answer is empty") }
+        let addresses = (server.text("addresses") ?? "").split { $0 == "," || $0 == " " }
+        let fences = rows.compactMap { row in
+            row.text("fenced").flatMap { database in row.text("application").map { (database, ApplicationID($0)) } }
+        }
+        return ServerActivity(
+            sessions: server.flag("sees_others") ? rows.compactMap(ClientSession.init) : nil,
+            flushed: server.position("flushed"),
+            port: server.text("port").flatMap { UInt16($0) } ?? 0,
+            listensForOthers: !addresses.allSatisfy { $0 == "localhost" || $0 == "::1" || $0.hasPrefix("127.") },
+            tableFences: Dictionary(fences) { first, _ in first },
+            blockedSince: server.text("blocked").flatMap { Int64($0) }.map(Timestamp.init(milliseconds:))
+        )
+    }
+
+    /// The connection string for one of the server's databases.
+    package func place(of database: String) throws(PostgresFailure) -> String {
+        try ConnectionString(try connection.place()).using(database: database).text
+    }
+
+    /// Whether a role has the right to change any table of a database, also by way of `SET ROLE`.
+    package func mayWrite(_ role: String, in database: String, within limit: Duration) throws(PostgresFailure) -> Bool {
+        let question = """
+            SELECT EXISTS (SELECT FROM pg_roles r, pg_class c
+                WHERE pg_has_role(\(TableFenceScript.quoted(role)), r.oid, 'MEMBER') AND c.oid >= 16384 AND c.relkind IN ('r', 'p', 'v')
+                    AND c.relpersistence <> 't' AND has_table_privilege(r.oid, c.oid, 'INSERT, UPDATE, DELETE, TRUNCATE')
+                    AND NOT EXISTS (SELECT FROM pg_depend d WHERE d.classid = 'pg_class'::regclass AND d.objid = c.oid AND d.deptype = 'e')
+            ) AS writes
+            """
+        let connection = try PostgresConnection(try place(of: database), until: .now + limit)
+        return try connection.askPlainly("SET LOCAL standard_conforming_strings = on; \(question)").first?.flag("writes") ?? true
+    }
+
+    /// The server's row comes first. A session that is still logging in has no role or database yet.
+    private static let question = """
+        SELECT current_setting('port') AS port, current_setting('listen_addresses') AS addresses,
+            pg_has_role('pg_read_all_stats', 'USAGE') AS sees_others, \(SystemSettings.questionForBlock) AS blocked,
+            CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END AS flushed;
+        SELECT d.datname AS fenced, substr(c, length('\(TableFenceScript.marker)=') + 1) AS application
+        FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) c
+        WHERE s.setrole = 0 AND starts_with(c, '\(TableFenceScript.marker)=');
+        SELECT a.pid || '/' || extract(epoch FROM a.backend_start) AS session, a.usename AS role, a.datname AS database,
+            a.application_name AS program, host(a.client_addr) AS address, a.client_port AS port, r.rolsuper AS superuser,
+            extract(epoch FROM clock_timestamp() - coalesce(a.query_start, a.backend_start)) AS idle, a.backend_xid AS transaction,
+            CASE WHEN a.backend_xid IS NOT NULL THEN a.backend_xid::text
+                WHEN a.query ~* '^\\s*(insert|update|delete|merge)\\M' THEN extract(epoch FROM a.query_start)::text END AS write
+        FROM pg_stat_activity a JOIN pg_roles r ON r.oid = a.usesysid
+        WHERE a.backend_type = 'client backend' AND a.application_name <> 'holdfast' AND a.client_port IS NOT NULL AND a.state IS NOT NULL
+        LIMIT \(mostSessions)
+        """
+
+    /// Far above any `max_connections` that works.
+    private static let mostSessions = 50_000
+}
+
+extension ClientSession {
+    fileprivate init?(_ row: PostgresRow) {
+        guard let id = row.text("session"), let role = row.text("role"), let database = row.text("database") else {
+            return nil
+        }
+        let address = row.text("address").flatMap { InternetAddress($0) }
+        self.init(
+            id: id,
+            role: role,
+            database: database,
+            program: row.text("program") ?? "",
+            endpoint: address.map { Endpoint($0, port: row.text("port").flatMap { UInt16($0) } ?? 0) },
+            isSuperuser: row.flag("superuser"),
+            idleFor: max(row.duration("idle") ?? .zero, .zero),
+            transaction: row.text("transaction").flatMap { UInt32($0) },
+            write: row.text("write")
+        )
+    }
+}
