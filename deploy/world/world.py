@@ -28,7 +28,7 @@ from world.writers import OneWriterWatch
 
 # In seconds.
 LONG_LEASE = 15
-# What a guardian says that fences because the packet filter does not answer in time.
+# What a guardian says when the kernel has refused a change of its fence, or has not taken it in time.
 TOO_SLOW = "The packet filter did not take a change of the fence"
 # What lint says of a hook that cannot start.
 HOOK_FAILS = "hook would fail now"
@@ -114,10 +114,10 @@ class World:
         self.cluster.offline_journal("verify").must_be(DONE)
 
     def tell_what_was_late(self):
-        """What a fence closed for, and rightly, is no failure, but worth a line."""
+        """Worth a line even where no claim was about the fence."""
         for guardian in (region.agents[0] for region in SERVING):
             if late := len(self.cluster.units.said(guardian, TOO_SLOW)):
-                print(f"the machine was too busy for {late} changes of the packet filter beside {guardian}")
+                print(f"the packet filter beside {guardian} did not take {late} changes")
 
     def expect_safe(self):
         """What holds at any time: one writer, and one journal."""
@@ -132,12 +132,8 @@ class World:
         self.network.leave()
 
     def with_long_leases(self, plan: str) -> str:
-        """For scenarios that count fences: leases and changes of the packet filter that are in time on a busy machine too.
-
-        To be called before the cluster starts: the agents' files say it, too.
-        """
-        self.cluster.fence_timeout, self.cluster.fence_limit = "5s", "4s"
-        return changed(plan, "lease: {ttl: 6s, fence_timeout: 1s,", f"lease: {{ttl: {LONG_LEASE}s, fence_timeout: 5s,")
+        """For scenarios that count fences: leases that are renewed in time on a busy machine too."""
+        return changed(plan, "lease: {ttl: 6s,", f"lease: {{ttl: {LONG_LEASE}s,")
 
     # Claims
 
@@ -289,25 +285,19 @@ class World:
 
     def expect_serving(self, region: Region, since: float) -> None:
         """Orders are taken there, and were all the time: its guardian has never fenced, nor said that the region is not active."""
-        if self.expect_open(region, since):
-            refused = self.writers.refused(region) - since
-            expect(refused < 0, f"{region.name} is active all the time, but {region.agents[0]} denied it after {refused:.1f} s")
+        self.expect_open(region, since)
+        refused = self.writers.refused(region) - since
+        expect(refused < 0, f"{region.name} is active all the time, but {region.agents[0]} denied it after {refused:.1f} s")
 
-    def expect_open(self, region: Region, since: float) -> bool:
-        """The fence never closed, as its guardian's log tells; orders are taken there.
-
-        Where the machine was too busy to renew it in time, it closed rightly, and the guardian said why before: False then.
-        """
-        guardian, is_open = region.agents[0], True
+    def expect_open(self, region: Region, since: float) -> None:
+        """The fence never closed, as its guardian's log tells; orders are taken there."""
+        guardian = region.agents[0]
         before: list[str] = []
         for at, words in self.cluster.units.notes(guardian):
-            if words == "fenced" and at > since:
-                expect(TOO_SLOW in before, f"the fence of {region.name} stays open, but {guardian} closed it after "
-                       f"{at - since:.1f} s; before that it said: {before[-5:]}")
-                is_open = False
+            expect(words != "fenced" or at <= since, f"the fence of {region.name} stays open, but {guardian} closed it after "
+                   f"{at - since:.1f} s; before that it said: {before[-5:]}")
             before = [] if words == "fence lifted" else [*before, words]
         self.wait_for_orders(region)
-        return is_open
 
     def expect_fenced(self, region: Region, since: float) -> None:
         """The fence has not been lifted since then, and no order was taken there."""

@@ -9,7 +9,6 @@ from world import network
 from world.answer import NO_LEADER, expect
 from world.cluster import PLAN
 from world.regions import CONTROLLER_PORT, EAST, WEST, WITNESS
-from world.world import TOO_SLOW
 
 SECONDS = 250
 # In seconds: longer than it takes to judge a region.
@@ -106,9 +105,4 @@ def a_stepped_clock_fences_for_a_moment_at_most(lab: Lab) -> None:
 
 
 def closings(lab: Lab) -> int:
-    """How often the fence has closed, except for a packet filter that a busy machine made too slow."""
-    count, before = 0, []
-    for _, words in lab.units.notes(EAST.agents[0]):
-        count += words == "fenced" and TOO_SLOW not in before
-        before = [] if words == "fence lifted" else [*before, words]
-    return count
+    return len(lab.units.said(EAST.agents[0], "fenced"))
