@@ -38,7 +38,8 @@ VOLUME /var/lib/holdfast/controller /var/lib/holdfast/etcd
 EXPOSE 7420 7421 7424 7425
 ENTRYPOINT ["as-holdfast", "holdfast-controller", "--config", "/etc/holdfast/controller.yaml"]
 
-# Its fences are those of the host with --network host --cap-add NET_ADMIN.
+# Its fences are those of the host with --network host --cap-add NET_ADMIN. With SYS_NICE and IPC_LOCK too, it renews them in time on
+# an overloaded host. nftables is for operators, who list a fence or open it by hand.
 FROM $BASE AS agent
 RUN --mount=type=bind,target=/packages \
     apt-get update \

@@ -105,7 +105,8 @@ class Machines:
                        "holdfast-controller")
 
     def start_agent(self, host: str) -> None:
-        self.container(host, "--detach", "--name", f"agent-{host}", "--restart", "always", "--cap-add", "NET_ADMIN",
+        self.container(host, "--detach", "--name", f"agent-{host}", "--restart", "always",
+                       "--cap-add", "NET_ADMIN", "--cap-add", "SYS_NICE", "--cap-add", "IPC_LOCK",
                        "--volume", f"config-{host}:/etc/holdfast:ro", "--volume", f"state-{host}:/var/lib/holdfast/agent",
                        "--volume", f"leases-{host}:/run/holdfast", "holdfast-agent")
 

@@ -100,6 +100,9 @@ def runs_under_systemd(host: Host) -> None:
     wait_for("the fence to open", lambda: is_open(host))
     for program in "holdfast-agent", "holdfast-controller":
         host.run(program, "--check")
+    threads = host.run("sh", "-c", f"cat /proc/{host.process('holdfast-agent')}/task/*/stat || true").splitlines()
+    nice = {fields[1]: fields[18] for fields in map(str.split, threads)}
+    expect(nice.get("(hf-lease)") == nice.get("(hf-fence)") == "-20", f"the threads that renew the fence have priority: {nice}")
 
 
 def survives_a_killed_agent(host: Host) -> None:
