@@ -70,6 +70,22 @@ tests:
           - exp_labels: {severity: page, application: shop}
             exp_annotations: {summary: "The loss of one more controller fences shop: holdfast controllers"}
 
+  - name: One closing that all controllers count is no alarm, nor is a restart; two within 15 minutes are
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_application_fence_closings_total{instance="c1", application="shop"}', values: 3x19 4x19 5x4 6x25}
+      - {series: 'holdfast_application_fence_closings_total{instance="c2", application="shop"}', values: 3x19 4x4 0 4x13 5x4 6x25}
+    alert_rule_test:
+      - {alertname: HoldfastFenceClosesRepeatedly, eval_time: 22m}
+      - {alertname: HoldfastFenceClosesRepeatedly, eval_time: 28m}
+      - {alertname: HoldfastFenceClosesRepeatedly, eval_time: 42m}
+      - alertname: HoldfastFenceClosesRepeatedly
+        eval_time: 46m
+        exp_alerts:
+          - exp_labels: {severity: page, application: shop}
+            exp_annotations: {summary: "A fence of shop keeps closing unplanned: holdfast status shop"}
+      - {alertname: HoldfastFenceClosesRepeatedly, eval_time: 62m}
+
   - name: One failed try is no alarm, tries that go on failing are
     interval: 1m
     input_series:

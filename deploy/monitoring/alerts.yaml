@@ -30,6 +30,14 @@ groups:
         labels: {severity: page}
         annotations: {summary: "The loss of one more controller fences {{ $labels.application }}: holdfast controllers"}
 
+      # Not increase(), which extrapolates, and takes the count of a controller that has restarted and is catching up for new closings.
+      - alert: HoldfastFenceClosesRepeatedly
+        expr: >
+          max by (application) (holdfast_application_fence_closings_total)
+          - max by (application) (holdfast_application_fence_closings_total offset 15m) >= 2
+        labels: {severity: page}
+        annotations: {summary: "A fence of {{ $labels.application }} keeps closing unplanned: holdfast status {{ $labels.application }}"}
+
       - alert: HoldfastMessagesFail
         expr: sum by (channel) (increase(holdfast_messages_failed_total[5m])) > 0
         for: 5m
