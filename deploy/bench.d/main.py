@@ -9,6 +9,7 @@ from pathlib import Path
 
 import beside
 import objects
+import overload
 from runs import apart, spread
 from times import TIMES
 from world.programs import NEEDS_PROGRAMS, Failure
@@ -63,6 +64,7 @@ def main():
     one.add_argument("--agents", type=int, default=10_000)
     one.add_argument("--seconds", type=int, default=20)
     one.set_defaults(measure=measure_crowd)
+    overload.add_command(commands)
     objects.add_command(commands)
     chosen = options.parse_args()
     if not chosen.binaries:

@@ -33,6 +33,7 @@ WAYS = {
     "deploy/bench": "deploy/lab down; {}",
     "deploy/bench --binaries": "deploy/lab down; {} --agents 50",
     "deploy/bench --output json": "deploy/lab down; {} --agents 50",
+    "deploy/bench overload": "deploy/lab down; {} --seconds 10 --load 4",
     "deploy/bench postgres --against": "deploy/lab down; {} --runs 1",
     "deploy/demo": LOOKS,
     "deploy/demo --once": "{}",
