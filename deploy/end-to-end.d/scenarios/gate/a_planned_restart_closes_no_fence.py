@@ -1,9 +1,9 @@
 """A guardian keeps its lease when it or its controller is restarted: the fence stays open, and no page is sent."""
 
 import os
-import subprocess
 import time
 
+from world import programs
 from world.answer import expect
 from world.cluster import CONTROLLER, PLAN
 from world.regions import EAST
@@ -16,16 +16,17 @@ AWAY = LONG_LEASE + 2
 
 def run(world: World) -> None:
     world.begin(world.with_long_leases(PLAN))
-    world.prove(all_threads_keep_the_priority_of_their_unit)
+    world.prove(only_threads_that_renew_outrank_their_unit)
     world.prove(a_guardian_goes_on_with_the_lease_of_the_one_before)
     world.prove(the_only_controller_may_be_away_for_longer_than_a_lease)
 
 
-def all_threads_keep_the_priority_of_their_unit(world: World) -> None:
-    for name in CONTROLLER, EAST.agents[0]:
+def only_threads_that_renew_outrank_their_unit(world: World) -> None:
+    for name, raised in (CONTROLLER, []), (EAST.agents[0], ["hf-fence", "hf-lease"]):
         process = world.cluster.program(name).process.pid
-        states = subprocess.run(["ps", "-L", "-o", "nice=", "-p", str(process)], capture_output=True, text=True, check=True).stdout.split()
-        expect(len(states) > 1 and set(states) == {str(os.getpriority(os.PRIO_PROCESS, process))}, f"those of {name} have {states}")
+        threads = [line.split(maxsplit=1) for line in programs.run("ps", "-L", "-o", "nice=,comm=", "-p", process).splitlines()]
+        others = sorted((thread, int(nice)) for nice, thread in threads if int(nice) != os.getpriority(os.PRIO_PROCESS, process))
+        expect(len(threads) > 1 and others == [(thread, -20) for thread in raised], f"those of {name} have {threads}")
 
 
 def a_guardian_goes_on_with_the_lease_of_the_one_before(world: World) -> None:
