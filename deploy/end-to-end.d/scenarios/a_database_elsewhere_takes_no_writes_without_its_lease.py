@@ -56,7 +56,7 @@ def run(world: World) -> None:
 
 def install(world: World, postgres: Postgres) -> None:
     """The second agent of each region guards the database by its tables. Standbys get the fence from their primary."""
-    world.cluster.guarded_ports = [ORDER_PORT]
+    world.cluster.guarded_ports, world.cluster.servers = [ORDER_PORT], {}
     for region in SERVING:
         place = postgres.secret(f"{region.name}-fence", postgres.place(region))
         world.cluster.fences[region.agents[1]] = {"kind": "postgres", "dsn_file": place, "fence_timeout": "1s"}
