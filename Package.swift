@@ -296,7 +296,7 @@ let package = Package(
             name: "AgentAdaptersTests",
             dependencies: [
                 "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", "AgentFile",
-                "AgentMemory", "CloudServices", "Databases", "NFTables", "CLinux", nio, nioPosix, logging,
+                "AgentMemory", "CloudServices", "Databases", "NFTables", "PostgreSQL", "CLinux", nio, nioPosix, logging,
             ],
             exclude: ["Memory/Released"]
         ),

@@ -195,7 +195,8 @@ package actor Agent {
         case .run(let key, let check): running.add(.check(key, check))
         case .send(let message, let controller): ports.link.send(message, to: controller)
         case .remember(let seen): memoryQueue(of: seen.application).add(effect)
-        case .saveLeaseForSuccessor(.some, let application), .open(let application, _), .sendAfterFence(let application, _, _):
+        case .saveLeaseForSuccessor(.some, let application), .open(let application, _),
+            .sendAfterFence(let application, _, _):
             memoryQueue(of: application).add(effect)
         case .carryOut(let order): memoryQueue(of: order.application).add(effect)
         case .close(let application):
@@ -203,7 +204,8 @@ package actor Agent {
             doubtfulSince[application] = nil
             guarded[application]?.renewal = nil
             guarded[application]?.fence.add(effect)
-        case .closeAgain(let application), .saveLeaseForSuccessor(nil, let application): guarded[application]?.fence.add(effect)
+        case .closeAgain(let application), .saveLeaseForSuccessor(nil, let application):
+            guarded[application]?.fence.add(effect)
         case .extend(let application, let end):
             guard guarded[application]?.storedEpoch == machine.guardians[application]?.highestEpoch else {
                 return memoryQueue(of: application).add(effect)
@@ -342,7 +344,12 @@ package actor Agent {
     }
 
     /// Whether an order to open or renew goes on to the fence. If it cannot, the fence closes.
-    private func mayGoOn(_ application: ApplicationID, ifStored isStored: Bool, _ epoch: Epoch?, _ writes: PendingWrites) -> Bool {
+    private func mayGoOn(
+        _ application: ApplicationID,
+        ifStored isStored: Bool,
+        _ epoch: Epoch?,
+        _ writes: PendingWrites
+    ) -> Bool {
         guard closingSince[application] == nil else { return false }
         guard isStored else {
             logger.error(

@@ -76,12 +76,14 @@ final class HighestSeenFile: Sendable {
     }
 
     private let directories: AgentDirectories
+    /// Locked for as long as the disk takes.
     private let state = Mutex(State())
+    private let ownNumber = Mutex<ProcessNumber?>(nil)
 
     init(_ directories: AgentDirectories) { self.directories = directories }
 
-    /// The number of this process; `nil` before ``open()``.
-    var process: ProcessNumber? { state.withLock { $0.locks == nil ? nil : $0.contents.process } }
+    /// The number of this process; `nil` before ``open()``. It never waits for the disk.
+    var process: ProcessNumber? { ownNumber.withLock { $0 } }
 
     /// Locks the directories, reads the file and takes the next process number.
     func open() throws(PortError) -> GuardianRecollection {
@@ -102,6 +104,7 @@ final class HighestSeenFile: Sendable {
             $0.contents = contents
             $0.locks = (agentLock, processLock)
         }
+        ownNumber.withLock { $0 = contents.process }
         return GuardianRecollection(
             process: contents.process,
             seen: contents.seen,

@@ -6,9 +6,14 @@ package enum HostSockets {
     /// Whether the process that has a socket at an address and port also listens on one of some ports; `nil` where no process has one.
     package static func ownerListens(on ports: [UInt16], whoHas address: InternetAddress, port: UInt16) -> Bool? {
         let sockets = ["tcp", "tcp6"].flatMap { table in
-            String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: longestTable) ?? [], as: UTF8.self).split(separator: "\n")
+            String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: longestTable) ?? [], as: UTF8.self).split(
+                separator: "\n"
+            )
         }.compactMap(Socket.init)
-        guard let own = sockets.first(where: { $0.port == port && $0.octets.suffix(address.octets.count) == address.octets[...] })
+        guard
+            let own = sockets.first(where: {
+                $0.port == port && $0.octets.suffix(address.octets.count) == address.octets[...]
+            })
         else { return nil }
         let listeners = Set(sockets.filter { $0.isListening && ports.contains($0.port) }.map(\.link))
         for process in ProcessEntry.all() {

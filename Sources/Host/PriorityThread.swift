@@ -24,6 +24,13 @@ package final class PriorityThread: TaskExecutor, TimeSource {
 
     private static let highestPriority: Int32 = -20
 
+    /// Whether the kernel has given it that priority, which takes CAP_SYS_NICE.
+    package var hasPriority: Bool {
+        get async {
+            await run { getpriority(Int32(PRIO_PROCESS.rawValue), id_t(holdfast_thread_id())) == Self.highestPriority }
+        }
+    }
+
     /// Does the work after all that was given before. Cancelling the task changes nothing.
     package func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async -> Value {
         await withCheckedContinuation { continuation in loop.execute { continuation.resume(returning: work()) } }
@@ -38,6 +45,11 @@ package final class PriorityThread: TaskExecutor, TimeSource {
 
     package var now: Moment { clock.now }
     package var suspended: Duration { clock.suspended }
+
+    /// Cancelling the task changes nothing.
+    package func pause(_ duration: Duration) async {
+        try? await loop.scheduleTask(in: TimeAmount(duration)) {}.futureResult.get()
+    }
 
     /// The loop's timers stand still while the host is suspended, so a sleeper may be late by that much.
     package func sleep(until instant: Instant) async throws {

@@ -98,7 +98,8 @@ struct Message {
         return Message(type, table, flags: 0) { nftnl_table_nlmsg_build_payload($0, object) }
     }
 
-    fileprivate static func chain(_ name: String, _ hook: Change.Hook?, _ table: Table) throws(FilterFailure) -> Message {
+    fileprivate static func chain(_ name: String, _ hook: Change.Hook?, _ table: Table) throws(FilterFailure) -> Message
+    {
         guard let object = nftnl_chain_alloc() else { throw .noMemory }
         defer { nftnl_chain_free(object) }
         guard nftnl_chain_set_str(object, UInt16(NFTNL_CHAIN_TABLE.rawValue), table.name) == 0,
@@ -127,7 +128,8 @@ struct Message {
         defer { nftnl_rule_free(object) }
         let expressions = terms.flatMap { $0.expressions(in: table.family) }
         for case let expression? in expressions { nftnl_rule_add_expr(object, expression) }
-        guard !expressions.contains(nil), nftnl_rule_set_str(object, UInt16(NFTNL_RULE_TABLE.rawValue), table.name) == 0,
+        guard !expressions.contains(nil),
+            nftnl_rule_set_str(object, UInt16(NFTNL_RULE_TABLE.rawValue), table.name) == 0,
             chain.map({ nftnl_rule_set_str(object, UInt16(NFTNL_RULE_CHAIN.rawValue), $0) == 0 }) ?? true
         else { throw .noMemory }
         return Message(type, table, flags: flags) { nftnl_rule_nlmsg_build_payload($0, object) }

@@ -17,7 +17,8 @@ package struct FilterFailure: Error, Hashable, Sendable, CustomStringConvertible
     package var description: String {
         let text = String(cString: strerror(code))
         if code == EPERM { return "\(text): the agent needs root, or CAP_NET_ADMIN" }
-        return isUnsupported ? "\(text): the kernel needs the modules nf_tables, nft_fib_inet and nft_reject_inet" : text
+        return isUnsupported
+            ? "\(text): the kernel needs the modules nf_tables, nft_fib_inet and nft_reject_inet" : text
     }
 }
 
@@ -111,7 +112,8 @@ package final class PacketFilter {
     private static func elements(in answer: UnsafePointer<nlmsghdr>) -> [Element] {
         guard let object = nftnl_set_alloc() else { return [] }
         defer { nftnl_set_free(object) }
-        guard nftnl_set_elems_nlmsg_parse(answer, object) == 0, let iterator = nftnl_set_elems_iter_create(object) else {
+        guard nftnl_set_elems_nlmsg_parse(answer, object) == 0, let iterator = nftnl_set_elems_iter_create(object)
+        else {
             return []
         }
         defer { nftnl_set_elems_iter_destroy(iterator) }
@@ -173,7 +175,9 @@ package final class PacketFilter {
             guard count > 0 else { break }
             forEachMessage(in: count) { message in
                 if message.pointee.nlmsg_flags & UInt16(NLM_F_DUMP_INTR) != 0 { failure = failure ?? EINTR }
-                guard [NLMSG_ERROR, NLMSG_DONE].contains(Int32(message.pointee.nlmsg_type)) else { return take(message) }
+                guard [NLMSG_ERROR, NLMSG_DONE].contains(Int32(message.pointee.nlmsg_type)) else {
+                    return take(message)
+                }
                 let code = -UnsafeRawPointer(message + 1).load(as: Int32.self)
                 if code != 0 { failure = failure ?? code }
                 isAnswered = true

@@ -72,7 +72,9 @@ package struct TimedSet: Hashable, Sendable {
     package static let tcp: [UInt8] = [6]
 
     /// The key in a set of endpoints: each part is padded to four bytes.
-    package static func key(of address: InternetAddress, port: UInt16) -> [UInt8] { address.octets + port.octets + [0, 0] }
+    package static func key(of address: InternetAddress, port: UInt16) -> [UInt8] {
+        address.octets + port.octets + [0, 0]
+    }
 }
 
 // The translation into the kernel's expressions follows `nft --debug=netlink`, so that `nft list` prints these rules as written above.
@@ -99,7 +101,9 @@ extension RuleTerm {
             return [lookup, .equals(Self.localRoute, is: isLocal)]
         case .isTCP: return Self.tcp
         case .isReset:
-            return Self.tcp + [.load(NFT_PAYLOAD_TRANSPORT_HEADER, at: 13, count: 1), .mask([4]), .equals([0], is: false)]
+            return Self.tcp + [
+                .load(NFT_PAYLOAD_TRANSPORT_HEADER, at: 13, count: 1), .mask([4]), .equals([0], is: false),
+            ]
         case .protocolIn(let set):
             let lookup = OpaquePointer?.expression("lookup", [NFTNL_EXPR_LOOKUP_SREG: register])
             return [.meta(NFT_META_L4PROTO), lookup.with(NFTNL_EXPR_LOOKUP_SET, set)]
@@ -124,7 +128,9 @@ extension RuleTerm {
         }
     }
 
-    private static func recordSource(in set: TimedSet, for timeout: Duration, _ family: Table.Family) -> [OpaquePointer?] {
+    private static func recordSource(in set: TimedSet, for timeout: Duration, _ family: Table.Family)
+        -> [OpaquePointer?]
+    {
         let isSix = set.key == .endpoint6
         let update = OpaquePointer?.expression(
             "dynset",

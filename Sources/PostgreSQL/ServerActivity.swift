@@ -29,7 +29,9 @@ package struct ClientSession: Hashable, Sendable {
     /// Whether it is a superuser's with one of PostgreSQL's own programs, or a backup tool's.
     package var isAdministration: Bool { isSuperuser && Self.tools.contains { program.hasPrefix($0) } }
 
-    private static let tools = ["psql", "pg_", "vacuumdb", "reindexdb", "clusterdb", "createdb", "createuser", "pgBackRest", "barman"]
+    private static let tools = [
+        "psql", "pg_", "vacuumdb", "reindexdb", "clusterdb", "createdb", "createuser", "pgBackRest", "barman",
+    ]
 }
 
 /// Who is connected to a server, and what else the agent needs to verify its fence.
@@ -90,7 +92,9 @@ package final class ActivityProbe: Sendable {
             ) AS writes
             """
         let connection = try PostgresConnection(try place(of: database), until: .now + limit)
-        return try connection.askPlainly("SET LOCAL standard_conforming_strings = on; \(question)").first?.flag("writes") ?? true
+        return try connection.askPlainly("SET LOCAL standard_conforming_strings = on; \(question)").first?.flag(
+            "writes"
+        ) ?? true
     }
 
     /// The server's row comes first. A session that is still logging in has no role or database yet.

@@ -14,14 +14,18 @@ package struct SocketClients {
         let probe = ActivityProbe { [place] in place }
         var sessions: Set<ClientSession> = []
         for _ in 0..<Self.samples {
-            sessions.formUnion(try probe.sample(within: TableFenceSetup.patience).sessions?.filter { !$0.isAdministration } ?? [])
+            sessions.formUnion(
+                try probe.sample(within: TableFenceSetup.patience).sessions?.filter { !$0.isAdministration } ?? []
+            )
             usleep(Self.pauseInMicroseconds)
         }
         let used = Set(sessions.map(\.database))
         let seen = sessions.filter { $0.endpoint == nil }.map { Login(role: $0.role, database: $0.database) }
         var found: Set<String> = []
         for login in Set(seen + (try owners()).filter { !used.contains($0.database) }) {
-            if try probe.mayWrite(login.role, in: login.database, within: TableFenceSetup.patience) { found.insert(login.database) }
+            if try probe.mayWrite(login.role, in: login.database, within: TableFenceSetup.patience) {
+                found.insert(login.database)
+            }
         }
         return found.sorted()
     }

@@ -93,7 +93,8 @@ package struct TableFenceSetup: Sendable {
             "\(TableFenceScript.start); SET LOCAL lock_timeout = '10s'; DROP SCHEMA IF EXISTS holdfast CASCADE"
         )
         // Last: agents that no longer find the mark open the fence no more.
-        let row = try connection.ask("SELECT nullif(current_setting('\(TableFenceScript.marker)', true), '') AS mark").first
+        let row = try connection.ask("SELECT nullif(current_setting('\(TableFenceScript.marker)', true), '') AS mark")
+            .first
         guard row?.text("mark") != nil else { return }
         try Self.run("'ALTER DATABASE %I RESET \(TableFenceScript.marker)', current_database()", on: connection)
     }
@@ -108,7 +109,10 @@ package struct TableFenceSetup: Sendable {
         let connection = try PostgresConnection(place, until: .now + Self.patience)
         let (name, role) = (TableFenceScript.quoted(application.rawValue), TableFenceScript.quoted(role))
         try Self.run("'GRANT CONNECT ON DATABASE %I TO %I', current_database(), \(role)", on: connection)
-        try Self.run("'ALTER DATABASE %I SET \(TableFenceScript.marker) = %L', current_database(), \(name)", on: connection)
+        try Self.run(
+            "'ALTER DATABASE %I SET \(TableFenceScript.marker) = %L', current_database(), \(name)",
+            on: connection
+        )
     }
 
     /// Runs the statement that `format` makes of these arguments.

@@ -143,7 +143,13 @@ actor AgentReload {
         return fences.reduce(into: [:]) { audits, fence in
             let application = fence.description.application
             audits[application] = present.fencing.fences?[application].map {
-                FenceAudit(of: fence, $0, databases: equipment.databases, environment: equipment.environment, guarding: guarding)
+                FenceAudit(
+                    of: fence,
+                    $0,
+                    databases: equipment.databases,
+                    environment: equipment.environment,
+                    guarding: guarding
+                )
             }
         }
     }
@@ -154,12 +160,18 @@ actor AgentReload {
         found.breach = newer.breach ?? older.breach
         guard found != older else { return }
         findings[application] = found
-        let metadata = { (reason: String) -> Logger.Metadata in ["application": "\(application)", "reason": "\(reason)"] }
-        for gap in found.gaps where !older.gaps.contains(gap) { logger.error("clients can get around a fence", metadata: metadata(gap)) }
+        let metadata = { (reason: String) -> Logger.Metadata in
+            ["application": "\(application)", "reason": "\(reason)"]
+        }
+        for gap in found.gaps where !older.gaps.contains(gap) {
+            logger.error("clients can get around a fence", metadata: metadata(gap))
+        }
         for reason in found.blindSpots where !older.blindSpots.contains(reason) {
             logger.warning("a fence cannot be verified", metadata: metadata(reason))
         }
-        if let breach = found.breach, breach != older.breach { logger.critical("split brain", metadata: metadata(breach.summary)) }
+        if let breach = found.breach, breach != older.breach {
+            logger.critical("split brain", metadata: metadata(breach.summary))
+        }
         introduce()
     }
 

@@ -16,7 +16,10 @@ struct FencedDatabase: ParsableArguments {
 
     @Option(
         name: .customLong("database"),
-        help: ArgumentHelp("Beside an nftables fence: a database of this host's server. May be repeated.", valueName: "name")
+        help: ArgumentHelp(
+            "Beside an nftables fence: a database of this host's server. May be repeated.",
+            valueName: "name"
+        )
     )
     var names: [String] = []
 
@@ -28,7 +31,12 @@ struct FencedDatabase: ParsableArguments {
     )
     var ownerDsnFile: String?
 
-    @Option(help: ArgumentHelp("Which of the application's servers in the configuration file, if it has several.", valueName: "name"))
+    @Option(
+        help: ArgumentHelp(
+            "Which of the application's servers in the configuration file, if it has several.",
+            valueName: "name"
+        )
+    )
     var server: String?
 
     @Option(help: "The configuration file.")
@@ -41,7 +49,10 @@ struct FencedDatabase: ParsableArguments {
             return [TableFenceSetup(at: try ownerPlace())]
         }
         guard !(names + server.marked).isEmpty else {
-            throw PortError(.rejected, "no database of this host has the fence of \(application) beside that of the ports")
+            throw PortError(
+                .rejected,
+                "no database of this host has the fence of \(application) beside that of the ports"
+            )
         }
         return (names.isEmpty ? server.marked : names).map(server.setup)
     }
@@ -52,19 +63,31 @@ struct FencedDatabase: ParsableArguments {
             (file.fencing.fences?[application], try file.databaseDefinitions)
         }
         guard let fence, fence.closesPorts else {
-            guard names.isEmpty else { throw PortError(.rejected, "--database is for an application whose fence has ports; \(config) has none") }
+            guard names.isEmpty else {
+                throw PortError(.rejected, "--database is for an application whose fence has ports; \(config) has none")
+            }
             return nil
         }
         let environment = ProcessInfo.processInfo.environment
-        let behind = databases.sorted { $0.key < $1.key }.filter { $1.isBehind(fence, of: application, named: $0, in: environment) }
+        let behind = databases.sorted { $0.key < $1.key }.filter {
+            $1.isBehind(fence, of: application, named: $0, in: environment)
+        }
         let chosen = behind.filter { server == nil || $0.key.rawValue == server }
         guard chosen.count == 1, let (name, database) = chosen.first else {
-            let remedy = behind.isEmpty ? "add it under databases" : "name one of \(behind.map(\.key.rawValue).joined(separator: ", ")) with --server"
+            let remedy =
+                behind.isEmpty
+                ? "add it under databases"
+                : "name one of \(behind.map(\.key.rawValue).joined(separator: ", ")) with --server"
             throw PortError(.rejected, "\(config) has no single server of \(application) on this host: \(remedy)")
         }
         let agents = try ConnectionString(try database.place.connectionString(of: name, in: environment))
         let superuser = try ownerDsnFile.map { _ in try ConnectionString(try ownerPlace()) }
-        return try PortFencedServer(of: application, agents: agents, superuser: superuser, owner: database.server?.owner ?? "postgres")
+        return try PortFencedServer(
+            of: application,
+            agents: agents,
+            superuser: superuser,
+            owner: database.server?.owner ?? "postgres"
+        )
     }
 
     func agentsPlace() throws -> String {
@@ -95,14 +118,19 @@ struct PortFencedServer {
     let marked: [String]
 
     /// Without a superuser's connection string, this process becomes the server's user, whom `peer` lets in by the Unix socket.
-    init(of application: ApplicationID, agents: ConnectionString, superuser given: ConnectionString?, owner: String) throws {
+    init(of application: ApplicationID, agents: ConnectionString, superuser given: ConnectionString?, owner: String)
+        throws
+    {
         agentRole = try TableFenceSetup.login(of: agents.text).role
         let place = given ?? agents.using(role: owner)
         superuser = place
         if given == nil, let account = Account(name: owner) { _ = seteuid(account.id) }
         let activity: ServerActivity
         do throws(PostgresFailure) { activity = try ActivityProbe { place.text }.sample(within: .seconds(10)) } catch {
-            throw PortError(.rejected, "\(error.message): name a superuser's connection string with --owner-dsn-file FILE")
+            throw PortError(
+                .rejected,
+                "\(error.message): name a superuser's connection string with --owner-dsn-file FILE"
+            )
         }
         isStandby = activity.flushed == nil
         marked = activity.tableFences.filter { $0.value == application }.keys.sorted()

@@ -45,7 +45,9 @@ struct InstallFenceCommand: AsyncParsableCommand {
     }
 
     private func install(on server: PortFencedServer) throws {
-        guard !server.isStandby else { throw PortError(.rejected, "this server is a standby: run this on the primary's host") }
+        guard !server.isStandby else {
+            throw PortError(.rejected, "this server is a standby: run this on the primary's host")
+        }
         let names =
             database.names.isEmpty
             ? Set(server.marked + (try SocketClients(at: server.superuser.text).databases())).sorted() : database.names

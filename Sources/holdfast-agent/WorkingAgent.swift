@@ -61,6 +61,11 @@ struct WorkingAgent {
         logger.warn(of: tls)
         // Reports, grants and timers pass through this thread alone, so that a lease is renewed however busy the others are.
         let leaseThread = PriorityThread(named: "hf-lease")
+        if !fences.isEmpty, await !leaseThread.hasPriority {
+            logger.warning(
+                "leases are renewed at ordinary priority, so a busy host may close its fences: grant CAP_SYS_NICE"
+            )
+        }
         let client = AgentClient(
             AgentClient.Configuration(cluster: identity.cluster, controllers: try file.controllerAddresses),
             tls: tls,

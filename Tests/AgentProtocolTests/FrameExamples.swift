@@ -12,7 +12,18 @@ enum FrameExamples {
         version: "1.0.0",
         hooks: ["deploy", "promote"],
         fences: [
-            FenceDescription(application: "printapp", kind: "nftables", bound: .milliseconds(1500)),
+            FenceDescription(
+                application: "printapp",
+                kind: "nftables",
+                bound: .milliseconds(1500),
+                gap: "by the socket",
+                breach: FenceBreach(
+                    database: "main",
+                    at: Timestamp(milliseconds: 1_790_000_000_000),
+                    summary: "3 transactions"
+                ),
+                tableFences: 0
+            ),
             FenceDescription(application: "billing", kind: "command", bound: .seconds(2), defect: "no WatchdogSec"),
         ],
         ledger: "5f0c2a9b71d3e846",
@@ -51,7 +62,15 @@ enum FrameExamples {
                 fencedSince: nil,
                 remaining: .seconds(4),
                 margin: 1,
-                held: ["a": 42, "b": 0]
+                held: ["a": 42, "b": 0],
+                pending: .fence,
+                closings: UnplannedClosings(
+                    count: 2,
+                    cause: .renewalFailed,
+                    epoch: 3,
+                    ago: .seconds(9),
+                    lasted: .seconds(1)
+                )
             ),
             LeaseReport(application: "billing", highestEpoch: 9, fencedSince: 40, remaining: nil, margin: -2),
         ],
@@ -94,7 +113,8 @@ enum FrameExamples {
             LeaseAnswer(
                 application: "billing",
                 assignment: Assignment(epoch: 9, region: "us-west-2", activatedEpoch: 8),
-                openProposal: 5
+                openProposal: 5,
+                awaitedPromotions: ["postgres.promote.main"]
             ),
         ],
         outsideTurns: 67

@@ -110,27 +110,4 @@ import Testing
         let silent = try await defects(data: server.directory, source: "host=127.0.0.1 port=1")
         #expect(silent.isEmpty, "the other server may be away")
     }
-
-    /// Clients that know the open port would go on writing beside the other region.
-    @Test func aPortThatTheFenceLeavesOpenIsKnownBeforeTheMove() async throws {
-        func gap(_ server: PostgresServer, closing port: UInt16) async throws -> String? {
-            let definition = ServerDefinition(
-                application: "shop",
-                data: ConfiguredPath(server.directory),
-                programs: ConfiguredPath("/usr/bin"),
-                stop: ConfiguredCommand(["true"]),
-                start: ConfiguredCommand(["true"])
-            )
-            let database = DatabaseDefinition(dsnVariable: "DSN", server: definition)
-            let fence = FenceDefinition(kind: .nftables, fenceTimeout: ConfiguredDuration(.seconds(2)), ports: [port])
-            return try await database.gap(in: ["shop": fence], of: "main", in: ["DSN": server.place()])?.reason
-        }
-        // A name that is not known to lead to this host alone.
-        let server = try PostgresServer(settings: ["listen_addresses": "'LOCALHOST'"])
-        #expect(await eventually { (try? await gap(server, closing: 1))?.contains("to fences.shop.ports") == true })
-        #expect(try await gap(server, closing: server.port) == nil)
-        let alone = try PostgresServer()
-        _ = try alone.execute("SELECT 1")
-        #expect(try await gap(alone, closing: 1) == nil, "only programs of its own host reach it")
-    }
 }

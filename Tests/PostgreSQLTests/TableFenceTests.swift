@@ -124,8 +124,20 @@ import Testing
         #expect(await own.open(until: clock.instant + .seconds(600)), "a standby takes no writes, fence or not")
         try standby.execute("SELECT pg_promote()")
         #expect(refusal { try standby.execute("INSERT INTO orders VALUES (1)") } == readOnly)
-        #expect(await own.extend(until: clock.instant + .seconds(600)))
+        #expect(await own.extend(until: clock.instant + .seconds(600)) != .failed)
         try standby.execute("INSERT INTO orders VALUES (1)")
+    }
+
+    /// Rule S1: a failover within the region has moved the address, and the deposed primary still answers on the kept connection.
+    @Test func theFenceFollowsAnAddressToAnotherPrimary() async throws {
+        let (old, fence) = try guarded()
+        #expect(await fence.open(until: clock.instant + .seconds(600)))
+        let new = try PostgresServer(following: old)
+        try new.execute("SELECT pg_promote()")
+        try scratch.write("\(old.port).dsn", new.place(user: "agent"))
+        #expect(await fence.extend(until: clock.instant + .seconds(600)) == .inTime)
+        try new.execute("INSERT INTO orders VALUES (1)")
+        #expect(refusal { try old.execute("INSERT INTO orders VALUES (1)") } == readOnly)
     }
 
     /// An order may be held up on its way until the fence has closed.
@@ -150,7 +162,7 @@ import Testing
         // Where the one that closes was the last to permit writes, the other does it again with its next report.
         #expect(await fence.open(until: clock.instant + .seconds(60)))
         await fence.close()
-        #expect(await other.extend(until: clock.instant + .seconds(60)))
+        #expect(await other.extend(until: clock.instant + .seconds(60)) != .failed)
         try server.execute("INSERT INTO orders VALUES (1)")
         await other.close()
         #expect(refusal { try server.execute("INSERT INTO orders VALUES (1)") } == readOnly)

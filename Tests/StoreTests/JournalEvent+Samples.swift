@@ -64,6 +64,17 @@ extension JournalEvent {
         .controllers(.restored(Restoration(by: ["ann", "bob"], reason: "test", floor: 7, controllers: ["c1"]))),
         .agent(.enrolled(agent: "a1", region: "east")),
         .agent(.drained(agent: "a1", isDrained: true, by: "ann", reason: "test")),
+        .agent(.fence(agent: "a1", application: "shop", .gapChanged("by the socket"))),
+        .agent(
+            .fence(agent: "a1", application: "shop", .breached(.init(database: "main", at: Scene.now, summary: "3")))
+        ),
+        .agent(
+            .fence(
+                agent: "a1",
+                application: "shop",
+                .closed(.init(process: 1, count: 2, times: 1, cause: .leaseExpired, at: Scene.now, lasted: .seconds(1)))
+            )
+        ),
         .plan(.applied(version: 1, plan: wholePlan, source: "version: 1\n", by: "ann", reason: "test")),
         .failover(.epochCreated(application: "shop", epoch: 1, region: "east")),
         .freeze(.frozen(application: nil, by: "ann", reason: "test", until: nil)),

@@ -34,7 +34,7 @@ import Testing
         let bytes = try JournalCodec.encode(Self.record(event.readable(by: nil)))
         let newer = [
             "followUp", "handedOver", "escalated", "announced", "obstacles", "controller", "store", "announcement",
-            "certificates", "shortages", "access",
+            "certificates", "shortages", "access", "gapChanged", "breached", "closed", "fenceClosings",
         ]
         for kind in newer { #expect(!String(decoding: bytes, as: UTF8.self).contains("\"\(kind)\":{")) }
         #expect(event.readable(by: JournalKinds.newest) == event)

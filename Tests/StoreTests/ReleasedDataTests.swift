@@ -9,7 +9,7 @@ import TestSupport
 @Suite struct ReleasedDataTests {
     private static let released = Golden(below: "Released").folder
 
-    @Test(arguments: [("1", 34), ("2", 281)])
+    @Test(arguments: [("1", 34), ("2", 281), ("3", 47)])
     func aControllersDataOpenWhole(format: String, records: Int) async throws {
         try await withDirectory { directory in
             let file = Self.released.appending(path: "\(format)/coordination.sqlite").path
@@ -23,7 +23,7 @@ import TestSupport
         }
     }
 
-    @Test(arguments: ["1/control-plane", "2/control-plane", "2/restored"])
+    @Test(arguments: ["1/control-plane", "2/control-plane", "2/restored", "3/control-plane"])
     func aBackupOpensWhole(name: String) throws {
         var count: UInt64 = 0
         let path = Self.released.appending(path: "\(name).backup").path

@@ -171,11 +171,27 @@ class Testbed(Company):
             host.write("opt/take-over", self.hook_of_guide(first))
             host.run("chmod", "+x", "/opt/take-over")
         self.init(first, "--take-over /opt/take-over")
+        if self.mode == "containers":
+            self.name_container(first)
         follow_check(self)
         for application in others:
             self.add(application)
         for application in self.applications:
             self.west.run("systemctl", "enable", "--now", application.name)
+
+    def name_container(self, application: Application) -> None:
+        """"Unix sockets and containers" of applications.md, once `holdfast check` has named the client on the bridge."""
+        def is_named() -> bool:
+            view = self.desk.type("holdfast check --output json").view
+            if not view["obstacles"] and view.get("next"):
+                self.desk.type(view["next"])
+            return f"bypasses the fence in database {application.name}, from {APPLICATION_CONTAINER}" in str(view["obstacles"])
+
+        wait_for("holdfast check names the client that bypasses the fence", is_named)
+        for host in self.serving:
+            text = host.read("etc/holdfast/agent.yaml")
+            host.write("etc/holdfast/agent.yaml", text.replace("{ports:", f"{{addresses: [{DATABASE_CONTAINER}], ports:"))
+            host.run("systemctl", "restart", "holdfast-agent")
 
     @staticmethod
     def hook_of_guide(application: Application) -> str:

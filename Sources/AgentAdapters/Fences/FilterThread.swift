@@ -15,6 +15,9 @@ final class FilterThread: Sendable {
 
     init(_ thread: PriorityThread) { self.thread = thread }
 
+    /// Needs no thread of Swift's pool, which may be starved. Cancelling the task changes nothing.
+    func pause(_ duration: Duration) async { await thread.pause(duration) }
+
     func run<Value: Sendable>(
         _ work: @escaping @Sendable (PacketFilter) throws(FilterFailure) -> Value
     ) async -> Result<Value, FilterFailure> {

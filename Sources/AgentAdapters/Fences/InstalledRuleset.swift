@@ -58,13 +58,18 @@ struct InstalledRuleset: Sendable {
     // MARK: Clients
 
     /// Whether the rules have seen a packet of a client that is known to have sent one at that time; `nil` where that cannot be told.
-    func hasSeen(_ key: [UInt8], in set: TimedSet, activeAt: Instant, by filter: PacketFilter) throws(FilterFailure) -> Bool? {
+    func hasSeen(_ key: [UInt8], in set: TimedSet, activeAt: Instant, by filter: PacketFilter) throws(FilterFailure)
+        -> Bool?
+    {
         for table in ruleset.tables where try filter.element(key, of: set, in: table) != nil { return true }
-        guard clock.instant - activeAt < NFTablesRuleset.clientMemory, try hasRecorded(since: activeAt, by: filter) else {
+        guard clock.instant - activeAt < NFTablesRuleset.clientMemory, try hasRecorded(since: activeAt, by: filter)
+        else {
             return nil
         }
         // A set that is full records no more, and keeps expired elements for a while.
-        for table in ruleset.tables where try filter.elements(of: set, in: table).count > TimedSet.capacity / 2 { return nil }
+        for table in ruleset.tables where try filter.elements(of: set, in: table).count > TimedSet.capacity / 2 {
+            return nil
+        }
         return false
     }
 

@@ -45,9 +45,10 @@ package final class LayeredFence: Fence {
 
     func tables(in database: Database) -> PostgresFence? { tables.withLock { $0[database] } }
 
+    /// A defect of a table fence is not one of the whole: it would withhold the lease, without which the database may be out of reach.
     package var description: FenceDescription {
         var description = ports.description
-        description.defect = description.defect ?? tables.withLock { $0.values.compactMap(\.description.defect).min() }
+        description.tableFences = tables.withLock { $0.count }
         return description
     }
 
@@ -77,7 +78,8 @@ package final class LayeredFence: Fence {
         return [.failed, .afterLapse].first(where: all.contains) ?? .inTime
     }
 
-    private func ofTables<Value: Sendable>(_ order: @escaping @Sendable (PostgresFence) async -> Value) async -> [Value] {
+    private func ofTables<Value: Sendable>(_ order: @escaping @Sendable (PostgresFence) async -> Value) async -> [Value]
+    {
         let fences = tables.withLock { Array($0.values) }
         return await withTaskGroup { group in
             for fence in fences { group.addTask { await order(fence) } }

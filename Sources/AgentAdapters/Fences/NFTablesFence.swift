@@ -82,7 +82,7 @@ package actor NFTablesFence: Fence {
                 kernel.defect.withLock { $0 = "the kernel does not install it: \(failure)" }
                 complain(of: failure.description)
             }
-            await OwnThread.pause(Self.pauseBetweenTries)
+            await filter.pause(Self.pauseBetweenTries)
         }
         kernel.defect.withLock { $0 = nil }
     }
@@ -131,7 +131,7 @@ package actor NFTablesFence: Fence {
             case .failure(let failure):
                 reason = failure.isMissing ? "a renewal took longer than \(limit.text)" : failure.description
             }
-            await OwnThread.pause(PacketFilter.tick)
+            await filter.pause(PacketFilter.tick)
             guard closings == closingsBefore else { return .failed }
         }
         complain(of: reason)
@@ -145,7 +145,7 @@ package actor NFTablesFence: Fence {
     ///
     /// - Parameter clients: each with a time at which it has sent a packet, or later.
     /// - Returns: in the same order.
-    func hasSeen(_ clients: [(endpoint: ClientSession.Endpoint, activeAt: Instant)]) async -> [Bool?] {
+    nonisolated func hasSeen(_ clients: [(endpoint: ClientSession.Endpoint, activeAt: Instant)]) async -> [Bool?] {
         var answers: [Bool?] = []
         // One at a time, so that a renewal waits for one of them at most.
         for (endpoint, activeAt) in clients {

@@ -33,7 +33,9 @@ struct NFTablesRuleset: Sendable {
             } else if ports.isEmpty {
                 "the fence guards no port"
             } else {
-                (addresses + standbys).first { AddressPrefix($0) == nil }.map { "\($0) is not an IP address or a prefix" }
+                (addresses + standbys).first { AddressPrefix($0) == nil }.map {
+                    "\($0) is not an IP address or a prefix"
+                }
             }
     }
 
@@ -80,7 +82,9 @@ struct NFTablesRuleset: Sendable {
     /// program's transaction. Deleting the element of the first half fails once that has expired. So a permission ends at most `limit`
     /// later than meant, if `rest` was computed after the first half.
     func endOfRenewal(for rest: Duration, of tables: [Table]) -> [Change] {
-        tables.flatMap { [.flushSet(Self.lease, in: $0), .addElement(TimedSet.tcp, timeout: rest, to: Self.lease, in: $0)] }
+        tables.flatMap {
+            [.flushSet(Self.lease, in: $0), .addElement(TimedSet.tcp, timeout: rest, to: Self.lease, in: $0)]
+        }
             + [.deleteElement(TimedSet.tcp, from: Self.renewal, in: inet)]
     }
 
@@ -93,7 +97,9 @@ struct NFTablesRuleset: Sendable {
     }
 
     private var inetChains: [Chain] {
-        let toHost = ports.map { [RuleTerm.isLocal(.destination, true), .port(.destination, $0), .jump(Self.toServer)] }
+        let toHost = ports.map {
+            [RuleTerm.isLocal(.destination, true), .port(.destination, $0), .jump(Self.toServer)]
+        }
         let fromHost = ports.map { [RuleTerm.port(.source, $0), .jump(Self.fromServer)] }
         // Answers of a container with its own address arrive here too, before they are routed on.
         let named = rules(to: .destination) + rules(to: .source)
@@ -113,13 +119,19 @@ struct NFTablesRuleset: Sendable {
             guarded(end).map { $0 + [.isBroadcast, .drop] }
         }
         return [
-            Chain(name: "arriving", hook: .prerouting(priority: Self.raw), rules: rules(to: .destination) + rules(to: .source)),
+            Chain(
+                name: "arriving",
+                hook: .prerouting(priority: Self.raw),
+                rules: rules(to: .destination) + rules(to: .source)
+            ),
             Chain(name: "forwarded", hook: .forward(priority: Self.raw), rules: flooded),
         ] + gates(standbyIs: { _ in [] }, refusal: .divertToHost)
     }
 
     private func gates(standbyIs more: (RuleTerm.End) -> [RuleTerm], refusal: RuleTerm) -> [Chain] {
-        func exemptions(_ end: RuleTerm.End) -> [[RuleTerm]] { standbys.map { [.address(end, $0)] + more(end) + [.return] } }
+        func exemptions(_ end: RuleTerm.End) -> [[RuleTerm]] {
+            standbys.map { [.address(end, $0)] + more(end) + [.return] }
+        }
         let recording = [Self.clients4, Self.clients6].map { set in
             [RuleTerm.isTCP, .recordSource(in: set, for: Self.clientMemory)]
         }

@@ -56,12 +56,23 @@ package actor PostgresFence: Fence {
                 throw PostgresFailure(.unusable, error.message)
             }
         }
-        self.init(application, at: place, definition.limit?.value, within: definition.fenceTimeout.value, lead: nil, log)
+        self.init(
+            application,
+            at: place,
+            definition.limit?.value,
+            within: definition.fenceTimeout.value,
+            lead: nil,
+            log
+        )
     }
 
     /// One that adds to a fence of ports (``LayeredFence``). Where it is missing from the database, it holds up nothing: the clients that
     /// it was to cover are reported as a gap.
-    init(beside ports: FenceDescription, at place: @escaping @Sendable () throws(PostgresFailure) -> String, log: Logger) {
+    init(
+        beside ports: FenceDescription,
+        at place: @escaping @Sendable () throws(PostgresFailure) -> String,
+        log: Logger
+    ) {
         let own = FenceBound(selfExpiring: Self.parts, limit: ports.bound).total
         self.init(ports.application, at: place, nil, within: own, lead: max(.zero, own - ports.bound), log)
     }
@@ -132,12 +143,14 @@ package actor PostgresFence: Fence {
 
     /// Whether the address has moved to another primary, as after a failover within the region. The old one is closed then.
     private func hasFollowedAddress() async -> Bool {
-        guard lead == nil, let server = reading?.source, clock.instant - addressCheckedAt >= Self.addressCheckEvery else {
+        guard lead == nil, let server = reading?.source, clock.instant - addressCheckedAt >= Self.addressCheckEvery
+        else {
             return false
         }
         addressCheckedAt = clock.instant
         let (tables, holder, limit) = (tables, holder, limit)
-        guard let move = await OwnThread.run({ tables.followAddress(from: server, closing: holder, within: limit) }) else {
+        guard let move = await OwnThread.run({ tables.followAddress(from: server, closing: holder, within: limit) })
+        else {
             return false
         }
         log.notice("The database's address leads to another primary now", metadata: ["application": "\(application)"])
@@ -221,10 +234,12 @@ package actor PostgresFence: Fence {
         case nil: defect.withLock { $0 = nil }
         case .some(let failure) where failure.missesFence:
             defect.withLock {
-                $0 = lead == nil ? "no table of its database has the fence: run holdfast-agent fence install \(application)" : nil
+                $0 =
+                    lead == nil
+                    ? "no table of its database has the fence: run holdfast-agent fence install \(application)" : nil
             }
         case .some(let failure) where failure.isOurs: defect.withLock { $0 = failure.message }
-        case .some: break
+        case .some: if lead != nil { defect.withLock { $0 = nil } }
         }
         guard isInTrouble != (failure != nil) else { return }
         isInTrouble = failure != nil

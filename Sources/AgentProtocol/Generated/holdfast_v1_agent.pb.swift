@@ -126,6 +126,16 @@ nonisolated struct WireFenceDescription: Sendable {
   /// Clears the value of `breach`. Subsequent reads from it will return its default value.
   mutating func clearBreach() {self._breach = nil}
 
+  /// In how many databases of its host it operates a fence beside that of the ports. Left out by agents that cannot.
+  var tableFences: UInt32 {
+    get {_tableFences ?? 0}
+    set {_tableFences = newValue}
+  }
+  /// Returns true if `tableFences` has been explicitly set.
+  var hasTableFences: Bool {self._tableFences != nil}
+  /// Clears the value of `tableFences`. Subsequent reads from it will return its default value.
+  mutating func clearTableFences() {self._tableFences = nil}
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -134,6 +144,7 @@ nonisolated struct WireFenceDescription: Sendable {
   fileprivate var _defect: String? = nil
   fileprivate var _gap: String? = nil
   fileprivate var _breach: WireFenceBreach? = nil
+  fileprivate var _tableFences: UInt32? = nil
 }
 
 /// A database has committed clients' transactions while its fence was closed.
@@ -803,7 +814,7 @@ nonisolated extension WireHello: SwiftProtobuf.Message, SwiftProtobuf._MessageIm
 
 nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".FenceDescription"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}kind\0\u{1}bound\0\u{1}defect\0\u{1}ports\0\u{1}addresses\0\u{3}open_to_some\0\u{1}gap\0\u{1}breach\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}application\0\u{1}kind\0\u{1}bound\0\u{1}defect\0\u{1}ports\0\u{1}addresses\0\u{3}open_to_some\0\u{1}gap\0\u{1}breach\0\u{3}table_fences\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -820,6 +831,7 @@ nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf
       case 7: try { try decoder.decodeSingularBoolField(value: &self.openToSome) }()
       case 8: try { try decoder.decodeSingularStringField(value: &self._gap) }()
       case 9: try { try decoder.decodeSingularMessageField(value: &self._breach) }()
+      case 10: try { try decoder.decodeSingularUInt32Field(value: &self._tableFences) }()
       default: break
       }
     }
@@ -857,6 +869,9 @@ nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf
     try { if let v = self._breach {
       try visitor.visitSingularMessageField(value: v, fieldNumber: 9)
     } }()
+    try { if let v = self._tableFences {
+      try visitor.visitSingularUInt32Field(value: v, fieldNumber: 10)
+    } }()
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -870,6 +885,7 @@ nonisolated extension WireFenceDescription: SwiftProtobuf.Message, SwiftProtobuf
     if lhs.openToSome != rhs.openToSome {return false}
     if lhs._gap != rhs._gap {return false}
     if lhs._breach != rhs._breach {return false}
+    if lhs._tableFences != rhs._tableFences {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

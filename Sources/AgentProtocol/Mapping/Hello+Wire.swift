@@ -76,6 +76,7 @@ extension WireFenceDescription: WireReadable {
         openToSome = fence.hasStandbys ?? false
         if let text = fence.gap { gap = text.oneLine() }
         if let found = fence.breach { breach = WireFenceBreach(found) }
+        if let count = fence.tableFences { tableFences = UInt32(clamping: count) }
     }
 
     func read() throws(FieldFault) -> FenceDescription {
@@ -88,7 +89,8 @@ extension WireFenceDescription: WireReadable {
             addresses: ports.isEmpty ? nil : addresses,
             hasStandbys: ports.isEmpty ? nil : openToSome,
             gap: hasGap ? try Field.text(gap, "gap") : nil,
-            breach: try Field.optionalMessage(hasBreach ? breach : nil, "breach")
+            breach: try Field.optionalMessage(hasBreach ? breach : nil, "breach"),
+            tableFences: hasTableFences ? Int(tableFences) : nil
         )
     }
 }

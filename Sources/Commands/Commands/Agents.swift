@@ -176,7 +176,8 @@ enum AgentText {
             if let remaining, remaining <= .zero { return name + StyledText("unknown", .faint) }
             let rest = remaining.map { " \(TimeText.short($0)) left" } ?? ""
             let margin = lease.margin > 0 ? StyledText() : StyledText(", margin 0", .warning)
-            let closings = lease.closings.map { StyledText(", closed \($0.count)× unplanned", .warning) } ?? StyledText()
+            let closings =
+                lease.closings.map { StyledText(", closed \($0.count)× unplanned", .warning) } ?? StyledText()
             return name + StyledText("open", .good) + StyledText(rest) + margin + closings
         }
     }

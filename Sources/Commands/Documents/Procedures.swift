@@ -126,7 +126,8 @@ struct Procedures {
             .code("systemctl disable --now holdfast-agent"),
             " and ", .code("systemctl stop 'holdfast-fence-*'"), ". Then run ",
             .code("nft delete table inet holdfast_\(name)"),
-            ", or for a fence inside PostgreSQL, as on RDS, ",
+            " and, where ", .code("nft list tables"), " shows it, ", .code("nft delete table bridge holdfast_\(name)"),
+            ". For a fence inside PostgreSQL, as on RDS or for clients on the Unix socket, run ",
             .code("holdfast-agent fence remove \(name) --owner-dsn-file owner.dsn"), ".",
         ]
         let end: Document.Prose = [

@@ -83,7 +83,7 @@ struct FirstPlan {
             checks:
               web:                                   # \(purpose)
                 uses: http
-                with: {\(try webhook.parameter)}
+                with: {url: \(url)}
                 critical: true
                 from: [local, vantage]               # from inside the region and from the others
 
@@ -208,7 +208,7 @@ struct FirstPlan {
 
     private static func channels(_ outline: ClusterOutline) throws(CommandFailure) -> String {
         let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast")
-        let section = "communications: {channels: {on-call: {uses: webhook, with: {url: \(url)}}}}\n"
+        let section = "communications: {channels: {on-call: {uses: webhook, with: {\(try webhook.parameter)}}}}\n"
         return outline.alerts == nil ? "# Who is told, by a POST to this URL:\n# \(section)" : section
     }
 }

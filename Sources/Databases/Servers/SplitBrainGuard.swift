@@ -54,7 +54,9 @@ package actor SplitBrainGuard {
 
     private func review(_ activity: ServerActivity, _ before: Standing) async throws(PortError) {
         if before == .holdsLease, activity.blockedSince != nil { try await files.unblockWrites() }
-        guard case .fenced(let since, let isDeposed) = before, let flushed = activity.flushed else { return watch = nil }
+        guard case .fenced(let since, let isDeposed) = before, let flushed = activity.flushed else {
+            return watch = nil
+        }
         if watch?.fencedSince != since { watch = Watch(fencedSince: since, began: clock.instant) }
         let count = try await newCommits(upTo: flushed, activity)
         // The fence may have opened while the WAL was read.
@@ -71,7 +73,9 @@ package actor SplitBrainGuard {
     }
 
     private func newCommits(upTo flushed: LogPosition, _ activity: ServerActivity) async throws(PortError) -> Int {
-        guard let present = watch, clock.instant - present.began >= Self.grace, present.flushed != flushed else { return 0 }
+        guard let present = watch, clock.instant - present.began >= Self.grace, present.flushed != flushed else {
+            return 0
+        }
         guard let known = present.commits else {
             let open = (activity.sessions ?? []).compactMap(\.transaction)
             watch?.commits = ClientCommits(after: flushed, besides: Set(open))
@@ -95,15 +99,16 @@ package actor SplitBrainGuard {
     }
 
     private func fence(because found: String, at time: Timestamp) async {
+        // A full disk may have no room for the lock. But if a rejoin has it, the next review looks again.
+        let lock = try? await files.lock()
+        guard lock != nil || (try? files.exists("\(files.aside)/lock")) != true else { return }
         do throws(PortError) {
-            // Not in the middle of a rejoin.
-            let lock = try? await files.lock()
-            defer { lock?.release() }
             try await DatabaseFence(order, stops: false).run()
             note("\(found); the agent has fenced the server", at: time)
         } catch {
             note("\(found), and the agent could not fence the server: stop it now (\(error.message))", at: time)
         }
+        if let lock { await files.unlock(lock) }
     }
 
     private func note(_ summary: String, at time: Timestamp) {
@@ -119,7 +124,8 @@ package actor SplitBrainGuard {
 
 /// Counts the transactions in a server's WAL that have changed users' tables and committed (PostgreSQL 15, `pg_waldump`).
 ///
-/// Probes of agents, statistics, and the temporary tables that ending sessions drop change none of those.
+/// Probes of agents, statistics, and the temporary tables that ending sessions drop change none of those. After a `VACUUM FULL` the files of
+/// the catalogs look like users' tables, so a commit that has changed a catalog never counts.
 struct ClientCommits: Hashable {
     private(set) var count = 0
     /// Of the last record that was read; reading goes on there.
@@ -151,14 +157,20 @@ struct ClientCommits: Hashable {
         let isCommit = record.deed.hasPrefix("COMMIT ") || record.deed.hasPrefix("PREPARE ")
         guard isCommit || record.deed.hasPrefix("ABORT ") else { return }
         let family = [record.transaction] + record.subtransactions
-        if isCommit, !earlier.contains(record.transaction), !writers.isDisjoint(with: family) { count += 1 }
+        if isCommit, !record.deed.contains("inval msgs:"), !earlier.contains(record.transaction),
+            !writers.isDisjoint(with: family)
+        {
+            count += 1
+        }
         writers.subtract(family)
     }
 }
 
 extension LogRecord {
     fileprivate var changesUsersRows: Bool {
-        guard ["INSERT", "MULTI_INSERT", "UPDATE", "HOT_UPDATE", "DELETE"].contains(where: deed.hasPrefix) else { return false }
+        guard ["INSERT", "MULTI_INSERT", "UPDATE", "HOT_UPDATE", "DELETE"].contains(where: deed.hasPrefix) else {
+            return false
+        }
         return LogRecord.relation(in: deed).last.map { $0 >= Self.firstFileOfUsers } ?? false
     }
 }

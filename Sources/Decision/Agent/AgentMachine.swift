@@ -299,7 +299,8 @@ package struct AgentMachine: Sendable {
     private mutating func finish(_ status: HookStatus, at now: Instant) -> [Effect] {
         let owner = hookOwners[status.key]
         if status.state != .running { hookOwners[status.key] = nil }
-        guard case .succeeded = status.state, let order = owner?.order, promotions[order.application]?.contains(order.hook) == true
+        guard case .succeeded = status.state, let order = owner?.order,
+            promotions[order.application]?.contains(order.hook) == true
         else { return [.send(.hookStatus(status), to: owner?.controller)] }
         return inform(guardianOf: order.application, .promoted(order.hook, order.epoch), at: now)
             + [.sendAfterFence(order.application, .hookStatus(status), to: owner?.controller)]

@@ -34,7 +34,8 @@ extension ClusterState {
 
     private mutating func apply(_ event: AgentEvent, at time: Timestamp) {
         switch event {
-        case .fence(let agent, let application, let event): applications[application]?.fences.apply(event, of: agent, at: time)
+        case .fence(let agent, let application, let event):
+            applications[application]?.fences.apply(event, of: agent, at: time)
         case .enrolled(let agent, let region): agents[agent] = EnrolledAgent(region: region)
         case .drained(let agent, let isDrained, _, _):
             agents[agent]?.isDrained = isDrained

@@ -262,3 +262,13 @@ package struct Incident: Hashable, Sendable {
         }
     }
 }
+
+extension FailoverCause {
+    /// A person moved the application in peace.
+    var isPlanned: Bool {
+        switch self {
+        case .switchover, .failback: true
+        case .scenario, .failover, .declaration: false
+        }
+    }
+}

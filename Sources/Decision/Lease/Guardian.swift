@@ -200,7 +200,8 @@ package struct Guardian: Sendable {
         case .fenced: return end.map { lift(until: $0, at: now) } ?? []
         case .withheld:
             guard let end else { return fence() }
-            return isDue(until: end, at: now) || !promotions.isWaiting(in: highestEpoch) ? lift(until: end, at: now) : [.wake(at: end)]
+            return isDue(until: end, at: now) || !promotions.isWaiting(in: highestEpoch)
+                ? lift(until: end, at: now) : [.wake(at: end)]
         case .opening:
             guard let end else { return fence(unplanned: .leaseExpired, at: now) }
             return [.wake(at: end)]

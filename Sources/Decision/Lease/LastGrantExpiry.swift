@@ -6,7 +6,7 @@ import Domain
 /// A guardian counts a last grant from the moment at which it sent the report that is stored with it, and that was before it was stored.
 /// So whoever has read it in the store knows that it is dead `longestHold` later, on any clock.
 package struct LastGrantExpiry: Sendable {
-    private var seen: SortedDictionary<ControllerID, (handOver: HandOver, deadAt: Instant)> = [:]
+    private var seen: [ControllerID: (handOver: HandOver, deadAt: Instant)] = [:]
 
     package init() {}
 
@@ -26,7 +26,7 @@ package struct LastGrantExpiry: Sendable {
 
     /// The controllers whose last grants are all dead, with those grants.
     package func expired(at now: Instant) -> [(controller: ControllerID, handOver: HandOver)] {
-        zip(seen.keys, seen.values).filter { $1.deadAt <= now }.map { ($0, $1.handOver) }
+        seen.filter { $1.deadAt <= now }.sorted { $0.key < $1.key }.map { ($0, $1.handOver) }
     }
 
     var dues: [Instant] { seen.values.map(\.deadAt) }

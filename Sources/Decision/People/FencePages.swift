@@ -12,14 +12,17 @@ extension People {
         let reporting = watch.agents.all { $0.isConnected && $0.hello?.fences.isEmpty == false }
         for agent in reporting {
             for fence in agent.hello?.fences ?? [] where cluster.applications.index(of: fence.application) != nil {
-                if let breach = fence.breach { page(about: breach, of: fence.application, by: agent, records: isReadByAll) }
+                if let breach = fence.breach {
+                    page(about: breach, of: fence.application, by: agent, records: isReadByAll)
+                }
                 guard isReadByAll else { continue }
                 recordGap(in: fence, of: agent.id)
                 recordClosings(of: fence.application, by: agent)
             }
         }
         for incident in cluster.openIncidents {
-            guard case .fenceClosings(let application) = incident.subject, calmFences(of: application) <= now.wall else { continue }
+            guard case .fenceClosings(let application) = incident.subject, calmFences(of: application) <= now.wall
+            else { continue }
             settle(incident.subject, "no fence has closed unplanned for \(Self.repeatWindow.text)")
         }
     }
@@ -48,8 +51,15 @@ extension People {
         record(.agent(.fence(agent: agent, application: fence.application, .gapChanged(fence.gap))))
     }
 
-    private mutating func page(about breach: FenceBreach, of application: ApplicationID, by agent: AgentView, records: Bool) {
-        guard history(of: agent.id, application)?.breach != breach, !fencePages.breaches.contains(breach) else { return }
+    private mutating func page(
+        about breach: FenceBreach,
+        of application: ApplicationID,
+        by agent: AgentView,
+        records: Bool
+    ) {
+        guard history(of: agent.id, application)?.breach != breach, !fencePages.breaches.contains(breach) else {
+            return
+        }
         if records {
             record(.agent(.fence(agent: agent.id, application: application, .breached(breach))))
         } else {

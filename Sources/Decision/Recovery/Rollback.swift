@@ -12,6 +12,8 @@ struct Rollback: Hashable, Sendable {
     var target: RegionID
     /// `nil` if it is unknown.
     var loss: LossEstimate?
+    /// Clients can bypass the source's fence. The command does not override that: it is refused, and says what to make sure of.
+    var hasFenceGap: Bool
 
     /// With all options that its loss needs.
     var command: String {
@@ -23,6 +25,10 @@ struct Rollback: Hashable, Sendable {
 
     /// One clause for operators.
     var risk: String {
+        lostWrites + (hasFenceGap ? "; the fence of \(source) has a gap, so it may still take writes" : "")
+    }
+
+    private var lostWrites: String {
         guard let loss else { return "an unknown amount of writes stays behind in \(source)" }
         guard loss.loss > .zero else { return "nothing is lost, since \(source) cannot have taken writes" }
         return "at most \(loss.summary) stay behind in \(source), and are lost unless you fetch them later"
@@ -51,7 +57,8 @@ extension Recovery {
             application: state.plan.application,
             source: source,
             target: target,
-            loss: losses.min { $0.loss < $1.loss }
+            loss: losses.min { $0.loss < $1.loss },
+            hasFenceGap: fenceGaps(of: state).contains { $0.region == source }
         )
     }
 
@@ -60,7 +67,12 @@ extension Recovery {
         let possible = state.plan.targets(from: state.assignment.region).compactMap { rollback(to: $0, state) }
         let open = possible.filter { rollback in
             let cause = FailoverCause.failover(OperatorOrder(by: "", reason: "", overrides: [.oldPrimary]))
-            let intent = Intent(application: rollback.application, cause: cause, target: rollback.target)
+            let intent = Intent(
+                application: rollback.application,
+                cause: cause,
+                target: rollback.target,
+                weighsFenceGaps: false
+            )
             return bestTarget(for: intent).denials.allSatisfy { [.freeze, .dataLoss].contains($0.gate) }
         }
         return open.filter { $0.loss != nil }.min { $0.loss?.loss ?? .zero < $1.loss?.loss ?? .zero } ?? open.first
@@ -94,7 +106,7 @@ extension Recovery {
     private func hasPrimaryToFollow(_ state: ApplicationState) -> Bool {
         let (region, application) = (state.assignment.region, state.plan.application)
         guard state.verdicts[region] != .unreachable else { return false }
-        let described = heardAgents(in: region, state).flatMap { $0.databases(of: application) }
+        let described = heardAgents(in: region, state).flatMap { watch.databases(of: application, on: $0) }
         return state.plan.promotedDatabases.allSatisfy { database in
             samples(of: database, in: region, state).contains { $0.figure(.end) != nil && $0.figure(.fenced) != 1 }
                 || described.contains { $0.name.rawValue == database && $0.takesWrites == true }
@@ -121,11 +133,11 @@ extension Recovery {
         else { return nil }
         let later = moves.filter { $0.header.epoch >= departure.epoch }
         guard let since = later.compactMap(\.startedAt).min() else { return nil }
-        guard later.contains(where: \.mayHaveLetWritesIn) else {
-            return LossEstimate(loss: .zero, gapBytes: nil, sampleAge: .zero, since: since)
-        }
         let ended = state.plan.fencing == .lease ? watch.writesEnded(of: state.plan.application) : nil
         let lastWrite = ended ?? now.instant + state.plan.longestHold
+        guard later.contains(where: { $0.mayHaveLetWritesIn(before: now.wall + (lastWrite - now.instant)) }) else {
+            return LossEstimate(loss: .zero, gapBytes: nil, sampleAge: .zero, since: since)
+        }
         // The leader that recorded the beginning may have had another clock: this never says that nothing is lost.
         let loss = max(now.wall - since + (lastWrite - now.instant), .seconds(1))
         return LossEstimate(loss: loss, gapBytes: nil, sampleAge: .zero, since: since)
@@ -146,8 +158,10 @@ extension Recovery {
 }
 
 extension ExecutionState {
-    /// Whether a promotion has begun. In a runbook without one, any step may have opened the target.
-    fileprivate var mayHaveLetWritesIn: Bool {
+    /// Whether a promotion has begun. In a runbook without one, any step may have opened the target. After the move's end, an operator
+    /// may have promoted it by hand.
+    fileprivate func mayHaveLetWritesIn(before lastWrite: Timestamp) -> Bool {
+        if let endedAt, endedAt < lastWrite { return true }
         let promotions = steps.filter { $0.step.action.agentStep == .postgres(.promote) }
         return promotions.isEmpty || promotions.contains { $0.attempt > 0 || $0.isDone }
     }

@@ -264,7 +264,9 @@ extension AgentReport {
     /// A guardian that knows a later epoch may prevent grants; one that has no grant to spare, or whose fence has closed, may cause a page.
     fileprivate func claimsTheSame(as older: AgentReport?) -> Bool {
         guard let older, leases.count == older.leases.count else { return false }
-        return zip(leases, older.leases).allSatisfy { $0.highestEpoch == $1.highestEpoch && $0.margin == $1.margin && $0.closings?.count == $1.closings?.count }
+        return zip(leases, older.leases).allSatisfy {
+            $0.highestEpoch == $1.highestEpoch && $0.margin == $1.margin && $0.closings?.count == $1.closings?.count
+        }
     }
 }
 

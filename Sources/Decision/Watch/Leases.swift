@@ -113,7 +113,9 @@ extension Watch {
         )
         let answered = leases.keepers.change(application) { $0.answer(to: guardian, at: member.now.instant) }
         guard case (var answer, let effects)? = answered else { return nil }
-        if !answer.assignment.isActivated, answer.assignment.region == agent.region, let state = cluster.applications[application] {
+        if !answer.assignment.isActivated, answer.assignment.region == agent.region,
+            let state = cluster.applications[application]
+        {
             answer.awaitedPromotions = cluster.awaitedPromotions(of: state, under: answer.assignment)
         }
         // The others still count on no such grant: the next look corrects that.

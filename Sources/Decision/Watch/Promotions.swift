@@ -11,7 +11,9 @@ extension ClusterState {
     /// - Returns: none unless a move is under way.
     func awaitedPromotions(of state: ApplicationState, under assignment: Assignment) -> [HookName] {
         guard state.assignment.epoch >= assignment.epoch else {
-            return state.plan.scenarios.filter(\.movesRegion).flatMap(\.runbook.firstPromotions).compactMap(\.action.hook).unique
+            return state.plan.scenarios.filter(\.movesRegion).flatMap(\.runbook.firstPromotions).compactMap(
+                \.action.hook
+            ).unique
         }
         guard let move = openExecution(of: state.plan.application)?.state, move.header.isMove else { return [] }
         return move.header.runbook.firstPromotions.filter { move.progress(of: $0.id)?.isDone == false }

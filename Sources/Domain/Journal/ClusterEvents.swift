@@ -54,7 +54,8 @@ extension AgentEvent {
         case .enrolled(let agent, let region): "agent \(agent) of \(region) enrolled"
         case .drained(let agent, let isDrained, let by, let reason):
             "agent \(agent) \(isDrained ? "drained" : "back in use") by \(by): \(reason)"
-        case .fence(let agent, let application, let event): "the fence of agent \(agent) for \(application) \(event.summary)"
+        case .fence(let agent, let application, let event):
+            "the fence of agent \(agent) for \(application) \(event.summary)"
         }
     }
 }

@@ -48,6 +48,7 @@ package struct RecordedClosings: Hashable, Codable, Sendable {
     /// What follows "the fence" in a sentence.
     package var summary: String {
         let length = lasted.map { " for \(Duration.milliseconds($0.wholeMilliseconds).text)" } ?? ""
-        return "closed unplanned \(times == 1 ? "" : "\(times) times, last ")at \(at)\(length), because \(cause.summary)"
+        return
+            "closed unplanned \(times == 1 ? "" : "\(times) times, last ")at \(at)\(length), because \(cause.summary)"
     }
 }

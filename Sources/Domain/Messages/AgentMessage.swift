@@ -69,6 +69,8 @@ package struct FenceDescription: Hashable, Codable, Sendable {
     package var gap: String?
     /// The last time that a database committed behind it, since the agent's process began.
     package var breach: FenceBreach?
+    /// In how many databases of its host the agent operates a fence beside that of the ports; `nil` where it cannot.
+    package var tableFences: Int?
 
     package init(
         application: ApplicationID,
@@ -79,7 +81,8 @@ package struct FenceDescription: Hashable, Codable, Sendable {
         addresses: [String]? = nil,
         hasStandbys: Bool? = nil,
         gap: String? = nil,
-        breach: FenceBreach? = nil
+        breach: FenceBreach? = nil,
+        tableFences: Int? = nil
     ) {
         self.application = application
         self.kind = kind
@@ -90,6 +93,7 @@ package struct FenceDescription: Hashable, Codable, Sendable {
         self.hasStandbys = hasStandbys
         self.gap = gap
         self.breach = breach
+        self.tableFences = tableFences
     }
 }
 

@@ -9,7 +9,8 @@ package struct AddressPrefix: Hashable, Sendable {
     package init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count <= 2, let octets = parts.first.flatMap({ InternetAddress($0) })?.octets,
-            let length = parts.count == 1 ? octets.count * 8 : UInt8(parts[1]).map(Int.init), length <= octets.count * 8,
+            let length = parts.count == 1 ? octets.count * 8 : UInt8(parts[1]).map(Int.init),
+            length <= octets.count * 8,
             let address = InternetAddress(octets: zip(octets, Self.mask(length, octets.count)).map(&))
         else { return nil }
         (self.address, self.length) = (address, length)

@@ -58,7 +58,7 @@ struct CommandFenceTests {
         let fence = try fence()
         #expect(await fence.open(until: soon(.seconds(300))))
         #expect((1...300_000).contains(toldMilliseconds))
-        #expect(await fence.extend(until: soon(.seconds(600))))
+        #expect(await fence.extend(until: soon(.seconds(600))) == .inTime)
         #expect(toldMilliseconds > 300_000)
         await fence.close()
         #expect(!isOpen)
@@ -121,7 +121,7 @@ struct CommandFenceTests {
         let fence = try fence(open: open, limit: Self.short)
         #expect(await !fence.open(until: soon()))
         #expect(!isOpen)
-        #expect(await !fence.extend(until: soon()))
+        #expect(await fence.extend(until: soon()) == .failed)
     }
 
     @Test func anOpeningThatOutlivesTheLeaseIsUndone() async throws {
@@ -139,7 +139,7 @@ struct CommandFenceTests {
     @Test func anExtensionThatFailsCloses() async throws {
         let fence = try fence(extend: "exit 1")
         #expect(await fence.open(until: soon()))
-        #expect(await !fence.extend(until: soon()))
+        #expect(await fence.extend(until: soon()) == .failed)
         #expect(!isOpen)
     }
 

@@ -2,6 +2,7 @@ import ConfigurationFile
 import Domain
 import Foundation
 import Host
+import NFTables
 import TestSupport
 import Testing
 
@@ -20,7 +21,6 @@ import Testing
         ports: [UInt16] = [5432, 6432],
         addresses: [String] = [],
         standbys: [String] = [],
-        nft: [String] = ["nft"],
         limit: Duration = .seconds(20)
     ) -> NFTablesFence {
         let definition = FenceDefinition(
@@ -31,14 +31,7 @@ import Testing
             standbys: standbys,
             limit: ConfiguredDuration(limit)
         )
-        return NFTablesFence(
-            definition,
-            for: application,
-            by: hosts.onServer(nft),
-            // A busy machine must not be taken for a packet filter that hangs.
-            starting: .seconds(30),
-            log: testLog
-        )
+        return NFTablesFence(definition, for: application, in: hosts.filter, log: testLog)
     }
 
     private func soon(_ duration: Duration = .seconds(300)) -> Instant { clock.instant.advanced(by: duration) }
@@ -192,7 +185,7 @@ import Testing
             #expect(await fence.open(until: first))
             try await Background.with(talk(hosts)) { client in
                 #expect(await client.line("talking") != nil)
-                for _ in 0..<50 { #expect(await fence.extend(until: soon())) }
+                for _ in 0..<50 { #expect(await fence.extend(until: soon()) == .inTime) }
                 try await clock.sleep(until: first)
                 #expect(await goesOn(client))
             }
@@ -204,7 +197,7 @@ import Testing
             let fence = fence(hosts)
             #expect(await fence.open(until: soon(.seconds(300))))
             let deadline = soon(Self.short)
-            #expect(await fence.extend(until: deadline))
+            #expect(await fence.extend(until: deadline) == .inTime)
             #expect(try await isClosed(hosts, after: deadline))
         }
     }
@@ -213,7 +206,7 @@ import Testing
         try await withServer { hosts, _ throws in
             #expect(await fence(hosts).open(until: soon()))
             let successor = fence(hosts)
-            #expect(await successor.extend(until: soon()))
+            #expect(await successor.extend(until: soon()) == .inTime)
             #expect(await reach(hosts) == [true, true, true])
             await successor.close()
             #expect(await reach(hosts) == [false, false, false])
@@ -248,20 +241,6 @@ import Testing
         }
     }
 
-    @Test func closingAgainWithoutAnAnswerOfThePacketFilterFailsAndComesBack() async throws {
-        let scratch = try Scratch()
-        let broken = scratch.file("broken")
-        let script = try scratch.script("nft", "test -e \(broken) && exit 1; exec nft \"$@\"")
-        try await withServer { hosts, _ throws in
-            let fence = fence(hosts, nft: [script])
-            await fence.close()
-            #expect(FileManager.default.createFile(atPath: broken, contents: nil))
-            #expect(await fence.closeAgain() == .failed)
-            try FileManager.default.removeItem(atPath: broken)
-            #expect(await fence.closeAgain() == .wasClosed)
-        }
-    }
-
     @Test func closingAgainLeavesAClosedFenceClosed() async throws {
         try await withServer { hosts, _ throws in
             let fence = fence(hosts, addresses: ["192.0.2.1", "127.0.0.0/8", "2001:db8::/32"])
@@ -281,10 +260,8 @@ import Testing
                 let fence = fence(hosts, of: application, ports: [port])
                 #expect(await fence.open(until: soon()))
                 await tamper(hosts, tampering, with: application)
-                // A fence that cannot be repaired in place is closed; the guardian opens it again.
                 deadline = soon(Self.short)
-                let isHeld = await fence.extend(until: deadline)
-                #expect(isHeld != tampering.contains("; add table"), "\(tampering)")
+                #expect(await fence.extend(until: deadline) == .inTime, "\(tampering)")
             }
             for (port, tampering) in zip(ports, Self.tampering) {
                 #expect(try await isClosed(hosts, port: port, after: deadline), "\(tampering) outlives the lease")
@@ -301,52 +278,52 @@ import Testing
         }
     }
 
-    /// A fence on a starved host: after a call of `hang`, so many runs of nft hang before they do their work.
-    private func withStarvedFence(
-        _ body: (TwoHosts, NFTablesFence, _ hang: (Int) -> Void) async throws -> Void
-    ) async throws {
-        let scratch = try Scratch()
-        let hangs = (1...2).map { scratch.file("hang-\($0)") }
-        let traps = hangs.map { "if test -e \($0); then rm \($0); sleep 600; fi" }
-        let script = try scratch.script("nft", traps.joined(separator: "; ") + "; exec nft \"$@\"")
+    /// The kernel counts a timeout from the transaction: a thread that stood still would extend the permission beyond the lease.
+    @Test func theKernelRefusesARenewalThatComesLate() async throws {
         try await withServer { hosts, _ throws in
-            try await body(hosts, fence(hosts, nft: [script], limit: .seconds(2))) { times in
-                for file in hangs.prefix(times) { #expect(FileManager.default.createFile(atPath: file, contents: nil)) }
+            let fence = fence(hosts)
+            await fence.close()
+            let (ruleset, limit) = (fence.ruleset, Duration.milliseconds(50))
+            try await hosts.commit(ruleset.beginningOfRenewal(within: limit))
+            try await clock.sleep(until: soon(limit + PacketFilter.tick * 2))
+            await #expect(throws: FilterFailure.self) {
+                try await hosts.commit(ruleset.endOfRenewal(for: .seconds(300), of: ruleset.tables))
             }
+            #expect(await reach(hosts) == [false, false, false])
         }
     }
 
-    /// The permission must become shorter, so the earlier one is of no help.
-    @Test(arguments: [1, 2])
-    func hangingNFTIsKilledAndTriedOnceMore(times: Int) async throws {
-        try await withStarvedFence { hosts, fence, hang in
+    @Test func closingVoidsARenewalThatHasBegun() async throws {
+        try await withServer { hosts, _ throws in
+            let fence = fence(hosts)
             #expect(await fence.open(until: soon()))
-            hang(times)
-            #expect(await fence.extend(until: soon(.seconds(120))) == (times == 1))
-            #expect(await reach(hosts) == Array(repeating: times == 1, count: 3))
-        }
-    }
-
-    @Test func aRenewalThatHangsCutsNoClientOffWhileThePermissionLasts() async throws {
-        try await withStarvedFence { hosts, fence, hang in
-            #expect(await fence.open(until: soon()))
-            try await Background.with(talk(hosts)) { client in
-                #expect(await client.line("talking") != nil)
-                hang(2)
-                #expect(await fence.extend(until: soon()))
-                #expect(await goesOn(client))
+            try await hosts.commit(fence.ruleset.beginningOfRenewal(within: .seconds(300)))
+            await fence.close()
+            await #expect(throws: FilterFailure.self) {
+                try await hosts.commit(fence.ruleset.endOfRenewal(for: .seconds(300), of: fence.ruleset.tables))
             }
+            #expect(await reach(hosts) == [false, false, false])
         }
     }
 
-    @Test(arguments: [false, true])
-    func aPermissionThatIsOverDoesNotCoverForAHangingNFT(wasClosed: Bool) async throws {
-        try await withStarvedFence { hosts, fence, hang in
-            let deadline = wasClosed ? soon() : soon(Self.short)
+    @Test func aRenewalSaysThatThePermissionHadRunOut() async throws {
+        try await withServer { hosts, _ throws in
+            let fence = fence(hosts, limit: .seconds(1))
+            let deadline = soon(.seconds(2))
             #expect(await fence.open(until: deadline))
-            if wasClosed { await fence.close() } else { try await clock.sleep(until: deadline) }
-            hang(2)
-            #expect(await !fence.extend(until: soon()))
+            #expect(try await isClosed(hosts, after: deadline))
+            #expect(await fence.extend(until: soon()) == .afterLapse)
+            #expect(await fence.extend(until: soon()) == .inTime)
+        }
+    }
+
+    /// Administrators save the ruleset for the next boot.
+    @Test func nftLoadsWhatItListsOfTheFence() async throws {
+        try await withServer { hosts, _ throws in
+            await fence(hosts, addresses: ["192.0.2.1", "127.0.0.0/8", "2001:db8::/32"], standbys: ["198.51.100.7"])
+                .close()
+            let script = #"saved=$(nft list ruleset) && nft flush ruleset && echo "$saved" | nft -f -"#
+            await sh(hosts.onServer(["sh", "-c", script]))
             #expect(await reach(hosts) == [false, false, false])
         }
     }
@@ -367,27 +344,20 @@ import Testing
         #expect(fence.description.defect != nil)
     }
 
-    @Test(arguments: [
-        ("sleep 0.2", NFTablesFence.Trial.slow(limit: .milliseconds(10))), ("exit 1", .failed("exit code 1")),
-    ])
-    func aSlowNftIsNotOneThatRefuses(script: String, trial: NFTablesFence.Trial) async {
-        let definition = FenceDefinition(
-            kind: .nftables,
-            fenceTimeout: ConfiguredDuration(.seconds(2)),
-            ports: [5432],
-            limit: ConfiguredDuration(.milliseconds(10))
-        )
-        let fence = NFTablesFence(definition, for: "printapp", by: ["sh", "-c", script], log: testLog)
-        #expect(await fence.tryInstallation() == trial)
+    @Test func aTrialOfTheInstallationChangesNothing() async throws {
+        try await TwoHosts.with { hosts in
+            #expect(await fence(hosts).tryInstallation() == nil)
+            #expect(await sh(hosts.onServer(["sh", "-c", "nft list tables | wc -l"])) == "0")
+        }
     }
 
     @Test func aFenceTimeoutShorterThanTheBoundIsADefect() throws {
         let definition = FenceDefinition(
             kind: .nftables,
-            fenceTimeout: ConfiguredDuration(.milliseconds(600)),
+            fenceTimeout: ConfiguredDuration(.milliseconds(400)),
             ports: [5432]
         )
         let defect = try #require(NFTablesFence(definition, for: "printapp", log: testLog).description.defect)
-        #expect(defect.contains("nft limit 900ms + kernel timer 10ms"))
+        #expect(defect.contains("limit 400ms + kernel timers 20ms"))
     }
 }

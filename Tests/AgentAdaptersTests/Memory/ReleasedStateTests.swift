@@ -13,6 +13,7 @@ struct ReleasedStateTests {
             "2", 1_798_011_197,
             [HighestSeen(application: "blog", epoch: 3, term: 0), HighestSeen(application: "shop", epoch: 3, term: 1)]
         ),
+        ("3", 1_798_375_024, [HighestSeen(application: "printapp", epoch: 2, term: 1)]),
     ])
     func anAgentRecallsWhatAnEarlierReleaseHasSeen(
         format: String,

@@ -73,6 +73,7 @@ enum NetworkScripts {
         now = lambda: int(time.clock_gettime(time.CLOCK_BOOTTIME) * 1000)
         c = socket.create_connection((sys.argv[1], int(sys.argv[2])), timeout=60)
         c.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        print('from', *c.getsockname(), flush=True)
         last, count = now(), 0
         try:
             while True:

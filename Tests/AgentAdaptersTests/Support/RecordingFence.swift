@@ -25,5 +25,5 @@ actor RecordingFence: Fence {
     func open(until deadline: Instant) async -> Bool { true }
     nonisolated let closesAgainEvery = Duration.seconds(5)
     func closeAgain() async -> ClosedAgain { .wasClosed }
-    func extend(until deadline: Instant) async -> Bool { true }
+    func extend(until deadline: Instant) async -> Renewal { .inTime }
 }

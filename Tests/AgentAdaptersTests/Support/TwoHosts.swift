@@ -1,18 +1,27 @@
 import Foundation
+import Host
+import NFTables
 import Synchronization
+import TestSupport
 import Testing
+
+@testable import AgentAdapters
 
 /// Two hosts of a test's own, `server` at 192.0.2.1 and `client` at 192.0.2.2, joined by a cable.
 struct TwoHosts: Sendable {
     let server: String
     let client: String
+    /// The server's packet filter.
+    let filter: FilterThread
 
     /// Runs the body between making the hosts and removing them.
     static func with(_ body: (TwoHosts) async throws -> Void) async throws {
         let name = "hf\(getpid())n\(count.add(1, ordering: .relaxed).newValue)"
-        let hosts = TwoHosts(server: name + "s", client: name + "c")
+        let thread = PriorityThread(named: name)
+        let hosts = TwoHosts(server: name + "s", client: name + "c", filter: FilterThread(thread))
         await sh(["ip", "netns", "add", hosts.server])
         await sh(["ip", "netns", "add", hosts.client])
+        try #require(await thread.run { NetworkNamespace.enter(hosts.server) })
         await sh(
             ["ip", "-n", hosts.server, "link", "add", "cable", "type", "veth", "peer", "cable", "netns", hosts.client]
         )
@@ -32,6 +41,32 @@ struct TwoHosts: Sendable {
 
     func onServer(_ argv: [String]) -> [String] { ["ip", "netns", "exec", server] + argv }
     func onClient(_ argv: [String]) -> [String] { ["ip", "netns", "exec", client] + argv }
+
+    func commit(_ changes: [Change]) async throws {
+        try await filter.run { filter throws(FilterFailure) in try filter.commit(changes) }.get()
+    }
+
+    /// Gives the server a bridge with two containers: a database at 172.19.0.2 and an application at 172.19.0.3.
+    func withBridge(_ body: (_ database: [String], _ application: [String]) async throws -> Void) async throws {
+        let containers = [server + "2", server + "3"]
+        var script = "ip link add br0 type bridge; ip addr add 172.19.0.1/24 dev br0; ip link set br0 up"
+        for (number, name) in zip(2..., containers) {
+            await sh(["ip", "netns", "add", name])
+            script += """
+                ; ip link add port\(number) type veth peer cable netns \(name); ip link set port\(number) master br0 up
+                ip -n \(name) addr add 172.19.0.\(number)/24 dev cable; ip -n \(name) link set cable up
+                """
+        }
+        await sh(onServer(["sh", "-ec", script]))
+        let removal = ["sh", "-c", containers.map { "ip netns del \($0)" }.joined(separator: "; ")]
+        do {
+            try await body(["ip", "netns", "exec", containers[0]], ["ip", "netns", "exec", containers[1]])
+        } catch {
+            await sh(removal)
+            throw error
+        }
+        await sh(removal)
+    }
 
     /// Gives the server a container at 172.18.0.2, whose port 5432 it publishes as 15432, as Docker does.
     func withContainer(_ body: (_ onContainer: ([String]) -> [String]) async throws -> Void) async throws {

@@ -129,7 +129,7 @@ struct ClosingAgainTests {
     func aHostThatStoodStillFencesWhatIsOpen(event: AgentMachine.Event) {
         var machine = fencedAgent()
         _ = grantLease(&machine, at: .at(11))
-        _ = machine.handle(.guardianTold(Sample.application, .fenceOpened(true)), at: .at(11))
+        _ = machine.handle(.guardianTold(Sample.application, .fenceOpened(until: .at(14))), at: .at(11))
         #expect(fenceState(machine) == .open)
         let effects = machine.handle(event, at: .at(11.5))
         #expect(closings(effects) == 0)
@@ -140,7 +140,7 @@ struct ClosingAgainTests {
         var machine = fencedAgent()
         _ = grantLease(&machine, at: .at(11))
         #expect(fenceState(machine) == .opening)
-        _ = machine.handle(.guardianTold(Sample.application, .fenceOpened(true)), at: .at(11))
+        _ = machine.handle(.guardianTold(Sample.application, .fenceOpened(until: .at(14))), at: .at(11))
         #expect(closings(machine.handle(.ticked, at: .at(13.9))) == 0)
         #expect(closings(machine.handle(.ticked, at: .at(14))) == 0)
         #expect(fenceState(machine) == .closing)

@@ -125,9 +125,12 @@ extension Cluster {
             }
         case .closeAgain(let application):
             later(agent.fenceTakes) { .fenceClosedAgain(application, .wasClosed) }
-        case .open(let application, _), .extend(let application, _):
+        case .open(let application, let deadline), .extend(let application, let deadline):
             agent.mayWrite = true
-            later(.milliseconds(10)) { .guardianTold(application, .fenceOpened(true)) }
+            later(.milliseconds(10)) { .guardianTold(application, .fenceOpened(until: deadline)) }
+        case .sendAfterFence(_, let message, _):
+            guard agent.isConnected, !cutOff.contains(agent.region) else { return }
+            after(.milliseconds(20)) { self.handle(.agentSaid(agent.id, agent.region, message)) }
         case .carryOut(let order):
             deeds.append("\(order.purpose.rawValue) hook \(order.hook) on \(agent.id) epoch \(order.epoch)")
             agent.begin(order)

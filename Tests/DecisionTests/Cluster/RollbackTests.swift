@@ -74,6 +74,26 @@ import Testing
         #expect(briefing.next.purpose.contains("b1") && briefing.wrong.contains { $0.contains("in b was promoted") })
     }
 
+    /// The target keeps the lease after an abort, and an operator may promote it by hand.
+    @Test func aTargetThatOutlivedItsMoveMayHaveTakenWrites() throws {
+        let cluster = try Self.moving(until: "fence")
+        #expect(cluster.ask(.abort("app-1", reason: "by hand"))?.outcome == .done)
+        cluster.run(for: .seconds(90))
+        cluster.kill("b")
+        cluster.run(for: .seconds(12))
+        let refusal = try cluster.failOver().message
+        #expect(refusal.contains("roll back to a (at most") && refusal.contains("--accept-loss"), "\(refusal)")
+    }
+
+    @Test func aGapInTheLostTargetHoldsTheRollback() throws {
+        let cluster = try Self.moving(until: "dns")
+        cluster.introduce("b1") { $0.gap = "role shop bypasses the fence" }
+        cluster.isolate("b")
+        cluster.run(for: .seconds(12))
+        let refusal = try cluster.failOver(try #require(cluster.briefing?.next.command))
+        #expect(refusal.outcome == .refused && refusal.message.contains("role shop bypasses"), "\(refusal.message)")
+    }
+
     @Test func afterAnAbortNoAdviceLeadsToTheLostRegion() throws {
         let cluster = try Self.moving(until: "promote")
         cluster.kill("b")

@@ -25,6 +25,10 @@ final class SimulatedAgent {
     var databases: [DatabaseDescription] = []
     /// What runs out on its host.
     var shortages: [Shortage] = []
+    /// What it has found out about its fence.
+    var gap: String?
+    var breach: FenceBreach?
+    var tableFences: Int?
     var fenceTakes: Duration = .milliseconds(100)
     /// What it knows of a hook that was begun, where that has not ended or its end is not known.
     var openHook: HookStatus.State?
@@ -42,7 +46,18 @@ final class SimulatedAgent {
     }
 
     private var fences: [FenceDescription] {
-        application.map { [FenceDescription(application: $0, kind: "test", bound: .seconds(1))] } ?? []
+        application.map {
+            [
+                FenceDescription(
+                    application: $0,
+                    kind: "test",
+                    bound: .seconds(1),
+                    gap: gap,
+                    breach: breach,
+                    tableFences: tableFences
+                )
+            ]
+        } ?? []
     }
 
     var hello: AgentHello {

@@ -4,6 +4,8 @@ import Domain
 /// A guardian on a bench: the test sends its reports, answers them and works its fence.
 struct GuardianBench {
     var guardian: Guardian
+    /// Whether its fence confirms at once the renewals that answers lead to.
+    var takesRenewals = true
     private(set) var reportAnswered: ReportNumber = 0
 
     init(highestEpoch: Epoch = 0, fenceBound: Duration = .seconds(2), inherited: InheritedLease? = nil) {
@@ -30,7 +32,7 @@ struct GuardianBench {
         bench.report(at: 10)
         bench.grant(by: "a", at: 10)
         bench.grant(by: "b", at: 10)
-        _ = bench.guardian.handle(.fenceOpened(true), at: .at(10))
+        _ = bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(10))
         return bench
     }
 
@@ -69,10 +71,14 @@ struct GuardianBench {
         for report: ReportNumber? = nil,
         at seconds: Double
     ) -> [Guardian.Effect] {
-        guardian.handle(
+        let effects = guardian.handle(
             .answered(controller: controller, report: report ?? reportAnswered, answer),
             at: .at(seconds)
         )
+        for case .extend(let deadline) in effects where takesRenewals {
+            _ = guardian.handle(.fenceOpened(until: deadline), at: .at(seconds))
+        }
+        return effects
     }
 
     /// A controller says that a proposal is open.

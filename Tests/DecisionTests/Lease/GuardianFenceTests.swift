@@ -18,7 +18,7 @@ struct GuardianFenceTests {
         bench.grant(by: "a", at: 10)
         #expect(bench.grant(by: "b", at: 10).contains(.wake(at: .at(13))))
         bench.report(at: 11)
-        _ = bench.guardian.handle(.fenceOpened(true), at: .at(11))
+        _ = bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(11))
         bench.grant(by: "a", at: 11)
         #expect(bench.grant(by: "b", at: 11).contains(.wake(at: .at(14))))
     }
@@ -84,7 +84,7 @@ struct GuardianFenceTests {
         bench.report(at: 12.1)
         bench.grant(by: "a", at: 12.1)
         #expect(bench.grant(by: "b", at: 12.1).orders == [.open(until: .at(15.1))])
-        _ = bench.guardian.handle(.fenceOpened(true), at: .at(12.1))
+        _ = bench.guardian.handle(.fenceOpened(until: .at(15.1)), at: .at(12.1))
         bench.grant(by: "c", for: before, at: 12.2)
         #expect(bench.guardian.margin(at: .at(12.2)) == 0)
     }
@@ -101,7 +101,7 @@ struct GuardianFenceTests {
         bench.report(at: 10)
         bench.grant(by: "a", at: 10)
         bench.grant(by: "b", at: 10)
-        #expect(bench.guardian.handle(.fenceOpened(true), at: .at(13)) == fence)
+        #expect(bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(13)) == fence)
     }
 
     @Test func rule2_theFenceClosesWhenTheLeaseEndsBehindAHookThatHangs() {
@@ -125,7 +125,7 @@ struct GuardianFenceTests {
             bench.grant(by: "a", at: 10)
             bench.grant(by: "b", at: 10)
         }
-        #expect(bench.guardian.handle(.fenceOpened(false), at: .at(11)) == fence)
+        #expect(bench.guardian.handle(.fenceOpened(until: nil), at: .at(11)) == fence)
     }
 
     @Test func rule2_aHostThatStoodStillFencesAndForgets() {
@@ -156,7 +156,7 @@ struct GuardianFenceTests {
     @Test func aLateWordOfOpeningDoesNotStopTheFence() {
         var bench = GuardianBench.open()
         _ = bench.guardian.handle(.woken, at: .at(13))
-        #expect(bench.guardian.handle(.fenceOpened(true), at: .at(13)) == [])
+        #expect(bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(13)) == [])
         #expect(bench.guardian.fenceState == .closing)
     }
 }

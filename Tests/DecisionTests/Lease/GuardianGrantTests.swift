@@ -128,7 +128,7 @@ struct GuardianGrantTests {
         bench.grant(by: "a", at: 10)
         bench.grant(by: "b", at: 10)
         #expect(!bench.guardian.isActive(at: .at(10)), "the fence is still opening")
-        _ = bench.guardian.handle(.fenceOpened(true), at: .at(10))
+        _ = bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(10))
         #expect(bench.guardian.isActive(at: .at(12.9)))
         #expect(!bench.guardian.isActive(at: .at(13)), "the lease has ended")
     }
@@ -142,7 +142,7 @@ struct GuardianGrantTests {
             let answer = LeaseAnswer(application: Sample.application, assignment: silent, grant: grant)
             bench.answer(answer, by: controller, at: 10)
         }
-        _ = bench.guardian.handle(.fenceOpened(true), at: .at(10))
+        _ = bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(10))
         #expect(bench.guardian.fenceState == .open)
         #expect(!bench.guardian.isActive(at: .at(10)))
         bench.grant(by: "a", epoch: 2, over: 1, at: 10)

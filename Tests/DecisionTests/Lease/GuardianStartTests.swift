@@ -27,7 +27,7 @@ struct GuardianStartTests {
     @Test func rule6_aSuccessorGoesOnWithALiveLease() {
         var bench = GuardianBench(inherited: inherited(until: ["a": 13, "b": 12, "c": 9]))
         #expect(bench.guardian.start(at: .at(10)).orders == [.open(until: .at(12))])
-        _ = bench.guardian.handle(.fenceOpened(true), at: .at(10))
+        _ = bench.guardian.handle(.fenceOpened(until: .at(12)), at: .at(10))
         #expect(bench.guardian.handle(.woken, at: .at(12)) == [.close, .saveLeaseForSuccessor(nil)])
     }
 

@@ -13,7 +13,7 @@ struct JointSetTests {
         bench.report(at: 10)
         for controller in ["b", "d", "e"] as [ControllerID] { bench.grant(by: controller, at: 10) }
         bench.grant(by: "a", set: joint, at: 10)
-        _ = bench.guardian.handle(.fenceOpened(true), at: .at(10))
+        _ = bench.guardian.handle(.fenceOpened(until: .at(13)), at: .at(10))
         return bench
     }
 

@@ -17,7 +17,9 @@ package actor FenceAudit {
         package var blindSpots: [String] = []
         package var breach: FenceBreach?
 
-        package init(gaps: [String] = [], blindSpots: [String] = []) { (self.gaps, self.blindSpots) = (gaps, blindSpots) }
+        package init(gaps: [String] = [], blindSpots: [String] = []) {
+            (self.gaps, self.blindSpots) = (gaps, blindSpots)
+        }
 
         /// In one line; `nil` without gaps.
         package var summaryOfGaps: String? {
@@ -103,8 +105,12 @@ package actor FenceAudit {
         }
         let sampled = if let splitBrain = server.splitBrain { await splitBrain.review(sample) } else { await sample() }
         guard let activity = sampled, let coverage = server.coverage else { return nil }
-        let blindness = "the agent's role cannot see the sessions of database \(server.name), so the fence is not verified: GRANT pg_monitor to it"
-        return Findings(gaps: await coverage.gaps(in: activity, asked: asked), blindSpots: activity.sessions == nil ? [blindness] : [])
+        let blindness =
+            "the agent's role cannot see the sessions of database \(server.name), so the fence is not verified: GRANT pg_monitor to it"
+        return Findings(
+            gaps: await coverage.gaps(in: activity, asked: asked),
+            blindSpots: activity.sessions == nil ? [blindness] : []
+        )
     }
 
     private static let patience = Duration.seconds(5)
@@ -117,7 +123,13 @@ extension FenceAudit.Guarding {
         behind fence: FenceDefinition,
         in environment: [String: String]
     ) -> SplitBrainGuard? {
-        let order = try? ServerOrder(on: database, named: name, for: nil, knowing: directories, environment: environment) { [log] in
+        let order = try? ServerOrder(
+            on: database,
+            named: name,
+            for: nil,
+            knowing: directories,
+            environment: environment
+        ) { [log] in
             log.warning("guarding against split brain", metadata: ["database": "\(name)", "news": "\($0)"])
         }
         guard let order, let application = database.server?.application else { return nil }
@@ -125,7 +137,8 @@ extension FenceAudit.Guarding {
             guard let guardian = status.guardian(of: application), guardian.epoch > 0 else { return .undecided }
             guard let since = guardian.fencedSince else { return guardian.leaseEnd == nil ? .undecided : .holdsLease }
             // Another agent of the region may keep a fence inside the database open.
-            return fence.kind == .postgres && !guardian.isDeposed ? .undecided : .fenced(since: since, isDeposed: guardian.isDeposed)
+            return fence.kind == .postgres && !guardian.isDeposed
+                ? .undecided : .fenced(since: since, isDeposed: guardian.isDeposed)
         }
     }
 }
@@ -139,13 +152,17 @@ extension DatabaseDefinition {
         in environment: [String: String]
     ) -> Bool {
         if let server { return server.application == application }
-        guard fence.kind == .nftables, rds == nil, let connection = connection(named: name, in: environment) else { return false }
+        guard fence.kind == .nftables, rds == nil, let connection = connection(named: name, in: environment) else {
+            return false
+        }
         let isHere = connection.isLocal || connection.host.map(HostAddresses.all.contains) == true
         return isHere && fence.ports?.contains(connection.port) == true
     }
 
     /// Whether a promotion on this host works while the fence's ports are closed.
-    package func isPromoted(behind fence: FenceDefinition, named name: DatabaseName, in environment: [String: String]) -> Bool {
+    package func isPromoted(behind fence: FenceDefinition, named name: DatabaseName, in environment: [String: String])
+        -> Bool
+    {
         fence.kind == .nftables && server != nil && connection(named: name, in: environment)?.usesSocket == true
     }
 

@@ -28,7 +28,13 @@ actor ServerCoverage {
     ///   - probe: asks the server.
     ///   - dialledPort: the port in the agent's connection string.
     ///   - ignored: roles and addresses that the operator vouches for.
-    init(of name: DatabaseName, by fence: LayeredFence, _ probe: ActivityProbe, dialledPort: UInt16?, ignoring ignored: [String]) {
+    init(
+        of name: DatabaseName,
+        by fence: LayeredFence,
+        _ probe: ActivityProbe,
+        dialledPort: UInt16?,
+        ignoring ignored: [String]
+    ) {
         self.name = name
         self.fence = fence
         self.probe = probe
@@ -51,8 +57,12 @@ actor ServerCoverage {
         rights = rights.filter { $0.value.until > clock.instant }
         var gaps = [openPort(activity)].compactMap(\.self)
         for (path, seen) in bypasses.paths.sorted(by: { $0.key < $1.key }) where seen.isClient {
-            if await fence.tables(in: .init(server: name, name: path.database))?.uncoveredWrites().isEmpty == true { continue }
-            if await seen.hasWritten ? true : mayWrite(path) { gaps.append(advice(on: path, seen, port: activity.port)) }
+            if await fence.tables(in: .init(server: name, name: path.database))?.uncoveredWrites().isEmpty == true {
+                continue
+            }
+            if await seen.hasWritten ? true : mayWrite(path) {
+                gaps.append(advice(on: path, seen, port: activity.port))
+            }
         }
         return gaps
     }
@@ -81,11 +91,14 @@ actor ServerCoverage {
     /// Whether a session that the fence has not seen comes from a proxy behind a fenced port, as with a container's published port; `nil`
     /// where this host has translated its address, or it has ended.
     private func isRelayed(_ session: ClientSession) async -> Bool? {
-        guard let client = session.endpoint, !client.address.isLoopback, HostAddresses.all.contains(client.address.description)
+        guard let client = session.endpoint, !client.address.isLoopback,
+            HostAddresses.all.contains(client.address.description)
         else { return false }
         guard relayed[Bypasses.Path(session)] == nil else { return true }
         let ports = ruleset.ports
-        let isRelayed = await OwnThread.run { HostSockets.ownerListens(on: ports, whoHas: client.address, port: client.port) }
+        let isRelayed = await OwnThread.run {
+            HostSockets.ownerListens(on: ports, whoHas: client.address, port: client.port)
+        }
         if isRelayed == true { relayed[Bypasses.Path(session)] = clock.instant + Self.trustInRelay }
         return isRelayed
     }
@@ -94,7 +107,9 @@ actor ServerCoverage {
     private func mayWrite(_ path: Bypasses.Path) async -> Bool {
         if let known = rights[path] { return known.mayWrite }
         let answer = await OwnThread.run { [probe] () -> Bool? in
-            do throws(PostgresFailure) { return try probe.mayWrite(path.role, in: path.database, within: .seconds(5)) } catch {
+            do throws(PostgresFailure) {
+                return try probe.mayWrite(path.role, in: path.database, within: .seconds(5))
+            } catch {
                 // A database or role that was dropped; a server that is going down.
                 return error.isOurs && !error.isAboutDroppedObject ? true : nil
             }
@@ -107,7 +122,9 @@ actor ServerCoverage {
 
     private func openPort(_ activity: ServerActivity) -> String? {
         let (open, ports) = (activity.port, ruleset.ports)
-        guard activity.listensForOthers, !ports.contains(open), let dialledPort, !ports.contains(dialledPort) else { return nil }
+        guard activity.listensForOthers, !ports.contains(open), let dialledPort, !ports.contains(dialledPort) else {
+            return nil
+        }
         let closed = ports.map(String.init).joined(separator: ", ")
         return """
             the server of database \(name) takes connections on port \(open), and the fence closes \(closed) only: clients could go on \
@@ -117,13 +134,16 @@ actor ServerCoverage {
 
     private func advice(on path: Bypasses.Path, _ seen: Bypasses.Sightings, port: UInt16) -> String {
         let key = "fences.\(ruleset.application)"
-        let client = "role \(path.role)\(seen.program.isEmpty ? "" : " (\(seen.program))") bypasses the fence in database \(path.database)"
+        let client =
+            "role \(path.role)\(seen.program.isEmpty ? "" : " (\(seen.program))") bypasses the fence in database \(path.database)"
         let install = "holdfast-agent fence install \(ruleset.application) --database \(ShellText.word(path.database))"
         guard let address = path.address else {
             return "\(client), by the Unix socket: connect it by TCP, or on the primary's host run \(install)"
         }
-        if ruleset.standbys.contains(where: { $0.contains(address) }), !HostAddresses.all.contains(address.description) {
-            return "\(client), from \(address), which \(key).standbys always lets pass: reject that role from there in pg_hba.conf"
+        if ruleset.standbys.contains(where: { $0.contains(address) }), !HostAddresses.all.contains(address.description)
+        {
+            return
+                "\(client), from \(address), which \(key).standbys always lets pass: reject that role from there in pg_hba.conf"
         }
         return """
             \(client), from \(address), for example over a container bridge: add the address that it dials to \(key).addresses and \(port) to \

@@ -15,7 +15,7 @@ extension Recovery {
         var isAboutPlaces = false
         /// The execution that has prepared this very move, and does not stand in its way.
         var preparation: ExecutionID?
-        /// `holdfast ready` lists the gaps of all regions itself.
+        /// Not for those who name the gaps themselves.
         var weighsFenceGaps = true
     }
 
@@ -197,7 +197,7 @@ extension Plan {
 
 extension Scenario {
     /// The databases whose writes it ends by a step.
-    fileprivate var fencedDatabases: [String] {
+    var fencedDatabases: [String] {
         let fences = runbook.map(\.action).filter { $0.agentStep == .postgres(.fence) }
         return Set(fences.compactMap { $0.with["database"]?.scalarText }).sorted()
     }

@@ -211,7 +211,7 @@ extension GateInputs {
 
     fileprivate var readinessDenial: String? {
         guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else { return oldPrimaryDenial }
-        guard !overrides(.readiness), !isRollback else { return nil }
+        guard !overrides(.readiness) else { return nil }
         // Before all else that the same override would pass.
         if let fenceGap {
             return """
@@ -219,6 +219,7 @@ extension GateInputs {
                 clients are stopped: --override \(GateOverride.readiness.rawValue)
                 """
         }
+        guard !isRollback else { return nil }
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"

@@ -88,16 +88,6 @@ extension Recovery {
     }
 }
 
-extension FailoverCause {
-    /// A person moved the application in peace.
-    var isPlanned: Bool {
-        switch self {
-        case .switchover, .failback: true
-        case .scenario, .failover, .declaration: false
-        }
-    }
-}
-
 // Priority: the verdict on one region does not reach all applications in the same instant. The first ones to have it
 // must not take the places of applications with a higher priority (safety contract, 3.2; failure F10).
 extension Recovery {

@@ -178,7 +178,7 @@ extension Recovery {
     /// dry runs and for moves.
     func obstacles(inRunbookOf scenario: Scenario, _ state: ApplicationState, to target: RegionID?) -> [FoundObstacle] {
         adoptions(state) + runbookObstacles(scenario, state, in: target) + troubledRecords(state)
-            + shortfalls(of: state) { $0.dns != nil }
+            + unopenedTableFences(state, in: target) + shortfalls(of: state) { $0.dns != nil }
     }
 
     /// What was last seen of DNS may be newer than the last try of the key.

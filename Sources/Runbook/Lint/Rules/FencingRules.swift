@@ -79,7 +79,7 @@ struct FencingRule: LintRule {
             return [Finding(.error, .badFence, at: path, message)]
         }
         let gap = fence.gap.map { Finding(.warning, .fenceCoverage, at: path, "agent \(agent): \($0)") }
-        guard fence.kind == "nftables" else { return [gap].compactMap { $0 } }
+        guard fence.kind == "nftables", fence.tableFences ?? 0 == 0 else { return [gap].compactMap { $0 } }
         let message = "the nftables fence of agent \(agent) does not cover Unix sockets and jobs on the host itself"
         return [gap, Finding(.note, .fenceCoverage, at: path, message)].compactMap { $0 }
     }

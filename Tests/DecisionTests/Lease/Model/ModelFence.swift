@@ -4,8 +4,8 @@ import Domain
 /// The fence of one host in the model: takes its time, may fail or hang, but is closed within its bound on every path.
 final class ModelFence {
     private enum Order {
-        case open
-        case extend
+        case open(until: Instant)
+        case extend(until: Instant)
         /// Closed at this true time at the latest.
         case close(by: TrueTime)
         /// The same, by the host: the agent is dead.
@@ -39,8 +39,8 @@ final class ModelFence {
         self.world = world
     }
 
-    func open() { enqueue(.open) }
-    func extend() { enqueue(.extend) }
+    func open(until deadline: Instant) { enqueue(.open(until: deadline)) }
+    func extend(until deadline: Instant) { enqueue(.extend(until: deadline)) }
 
     /// A hook that is still at work is cut short: the bound counts from now.
     func close() {
@@ -90,8 +90,8 @@ final class ModelFence {
 
     private func end(_ order: Order) {
         switch order {
-        case .open: host.fenceEnded(.fenceOpened(!(world.faults.breaksFences && world.random.chance(0.05))))
-        case .extend: host.fenceEnded(.fenceOpened(!(world.faults.breaksFences && world.random.chance(0.005))))
+        case .open(let deadline): confirm(deadline, failing: 0.05)
+        case .extend(let deadline): confirm(deadline, failing: 0.005)
         case .close:
             isWritable = false
             host.fenceEnded(.fenceClosed)
@@ -99,6 +99,10 @@ final class ModelFence {
             isWritable = false
         }
         startNext()
+    }
+
+    private func confirm(_ deadline: Instant, failing chance: Double) {
+        host.fenceEnded(.fenceOpened(until: world.faults.breaksFences && world.random.chance(chance) ? nil : deadline))
     }
 
     private func duration(of order: Order) -> TrueTime {

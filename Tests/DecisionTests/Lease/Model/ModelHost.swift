@@ -173,11 +173,11 @@ final class ModelHost {
         case .close:
             world.note("\(agent): closes")
             fence.close()
-        case .open:
+        case .open(let deadline):
             world.note("\(agent): opens")
             world.statistics.opens += 1
-            fence.open()
-        case .extend: fence.extend()
+            fence.open(until: deadline)
+        case .extend(let deadline): fence.extend(until: deadline)
         case .wake(let instant): wake(at: clock.time(of: instant))
         }
     }
