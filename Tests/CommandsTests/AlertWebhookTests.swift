@@ -26,7 +26,7 @@ struct AlertWebhookTests {
             """
         let run = try Program("sh", "-c", script, root.path, bench.path("acme/hosts/10.3.0.5"))
         #expect(run.output == "600\n\(Self.url)\n")
-        let plan: String = try TextFile.read(bench.path("acme/shop.yaml"))
+        let plan: String = try TextFile.read(bench.path("acme/acme.yaml"))
         #expect(plan.contains("{url_file: /etc/holdfast/alerts.url}") && !plan.contains(Self.key))
     }
 }

@@ -32,8 +32,7 @@ struct FirstPlan {
     private static func fileName(_ outline: ClusterOutline) -> String { "\(outline.application).yaml" }
 
     private static func opening(_ outline: ClusterOutline) -> String {
-        // Room for the timeouts of all steps.
-        let rto = outline.postgres != nil && !outline.takeOver.isEmpty ? "1h" : "30m"
+        // The RTO has room for the timeouts of all steps.
         let lease =
             "detection:\n  lease: {ttl: 15s}                      # for a single controller; with three leave it out\n"
         return """
@@ -42,7 +41,7 @@ struct FirstPlan {
             version: 1
             application: \(outline.application)
 
-            objectives: {rto: \(rto)\(outline.postgres == nil ? "" : ", rpo: 1m")}
+            objectives: {rto: 1h\(outline.postgres == nil ? "" : ", rpo: 1m")}
 
             """ + (outline.controllers.isSingle ? "\n" + lease : "")
     }

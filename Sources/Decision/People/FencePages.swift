@@ -115,7 +115,7 @@ extension People {
             switch incident.subject {
             case .fenceClosings(application): incident.resolvedAt == nil
             case .region(state.assignment.region, application), .verdict(state.assignment.region, _),
-                .guardians(state.assignment.region):
+                .guardians(state.assignment.region), .verdicts:
                 incident.resolvedAt.map { $0 >= closed.at } ?? true
             case _: false
             }

@@ -73,8 +73,10 @@ struct StatusServerTests {
         #expect(
             answer.body
                 == #"{"agent":"a1","applications":[{"active":false,"application":"blog","epoch":7,"fenced":true,"#
-                + #""lease_remaining_ms":null,"margin":1,"times_found_open":0},{"active":true,"application":"printapp","epoch":7,"fenced":false,"#
-                + #""lease_remaining_ms":1000,"margin":1,"times_found_open":0}],"region":"us-east-1"}"# + "\n"
+                + #""lease_remaining_ms":null,"margin":1,"times_found_open":0,"unplanned_closings":0},"#
+                + #"{"active":true,"application":"printapp","epoch":7,"fenced":false,"#
+                + #""lease_remaining_ms":1000,"margin":1,"times_found_open":0,"unplanned_closings":0}],"region":"us-east-1"}"#
+                + "\n"
         )
     }
 
@@ -94,6 +96,7 @@ struct StatusServerTests {
                 #"holdfast_agent_lease_remaining_seconds{application="printapp"} 4.0"#,
                 #"holdfast_agent_lease_margin{application="printapp"} 1.0"#,
                 #"holdfast_agent_fence_found_open{application="printapp"} 0.0"#,
+                #"holdfast_agent_fence_closings_total{application="printapp"} 0.0"#,
                 #"holdfast_agent_epoch{application="printapp"} 7.0"#, "holdfast_agent_status_age_seconds 1.0",
             ]
         )

@@ -56,6 +56,7 @@ import Testing
             "lost_disks_cost_neither_orders_nor_a_failover": "\(stories)/f15-disk-of-store-full.story",
             "monitoring_has_no_gap_when_the_leader_dies": "\(stories)/f02-leader-dies-with-region.story",
             "planned_restarts_interrupt_no_orders": "\(briefings)/the-controller-is-restarted-by-plan.txt",
+            "ready_says_no_where_etcd_would_lose_its_quorum": "\(briefings)/an-etcd-member-is-dead.txt",
             "the_api_goes_on_while_leaders_die": "\(stories)/f02-leader-dies-with-region.story",
             "the_console_goes_on_while_leaders_die": "\(stories)/f02-leader-dies-with-region.story",
             "two_operators_break_the_glass_without_a_majority": "\(stories)/f07-two-persons-break-the-glass.story",

@@ -97,9 +97,14 @@ import Testing
         let cluster = Cluster.withPostgres()
         let (agent, hook) = (try #require(cluster.agents["b1"]), DatabaseAction.promote.hook(for: "main"))
         cluster.tell(agent, .promotionsChanged(["app": [hook]]))
+        agent.openHook = .running
         cluster.kill("a")
         _ = try #require(cluster.run(atMost: .seconds(60)) { cluster.deeds.contains { $0.contains("\(hook) on b1") } })
-        #expect(!agent.mayWrite && !agent.isFenced)
+        #expect(cluster.run(atMost: .seconds(10)) { agent.mayWrite } == nil)
+        #expect(!agent.isFenced, "it holds a lease")
+        agent.openHook = nil
+        let ended = HookStatus(key: try #require(agent.lastHook), state: agent.hookEnding, printed: [])
+        cluster.tell(agent, .hookEnded(ended))
         #expect(cluster.run(atMost: .seconds(60)) { agent.isActive(at: cluster.now) } != nil)
     }
 }

@@ -222,7 +222,8 @@ import Testing
         cluster.restartController()
         cluster.run(for: .seconds(20))
         let title = "app: writes were refused while no controller renewed the leases"
-        #expect(cluster.pages.map(\.title) == [title])
+        let closing = "app: the fence of agent a1 in the active region a was closed for a while"
+        #expect(cluster.pages.map(\.title) == [closing, title])
         #expect(cluster.writableRegions == ["a"])
     }
 

@@ -19,7 +19,8 @@ import Testing
         let site = Site()
         site.cluster.serving.remove("b")
         site.run(for: .seconds(15))
-        #expect(try site.obstacles.contains("b is unreachable"))
+        let obstacles = try site.obstacles
+        #expect(obstacles.contains { $0.contains("b is failed") }, "\(obstacles)")
     }
 
     @Test func aLostRegionGetsNoGraceAndItsSuccessorPagesNoOne() throws {
@@ -127,7 +128,7 @@ import Testing
         #expect(site.pages.isEmpty)
         site.run(for: .seconds(100))
         #expect(site.pages.first?.hasSuffix("smoke needs a person") == true, "\(site.pages)")
-        #expect(site.cluster.verdict("b") == .degraded)
+        #expect(site.cluster.verdict("b") == .failed)
     }
 
     @Test func aHookThatHangsPagesAfterItsTimeout() throws {
@@ -191,6 +192,7 @@ private final class Site {
 
     init(runsInStandby: Bool = false, _ change: (inout Plan) -> Void = { _ in }) {
         var plan = Plan.example()
+        (plan.checks[1].uses, plan.checks[1].with) = (plan.checks[0].uses, plan.checks[0].with)
         (plan.checks[1].isCritical, plan.checks[1].from) = (true, [.local, .vantage])
         plan.checks[1].isOnlyForActive = !runsInStandby
         plan.scenarios[0].when.restartGrace = runsInStandby ? nil : .seconds(120)

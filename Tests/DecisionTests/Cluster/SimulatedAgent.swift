@@ -32,6 +32,7 @@ final class SimulatedAgent {
     var fenceTakes: Duration = .milliseconds(100)
     /// What it knows of a hook that was begun, where that has not ended or its end is not known.
     var openHook: HookStatus.State?
+    private(set) var lastHook: HookKey?
     /// Those of the last hook that it was given.
     private(set) var hookParameters: [String: String] = [:]
     /// How the hooks end that it is given from now on.
@@ -103,7 +104,7 @@ final class SimulatedAgent {
 
     func begin(_ order: HookOrder) {
         guard order.purpose == .run, order.isRemembered(in: ledger) else { return }
-        hookParameters = order.parameters
+        (lastHook, hookParameters) = (order.key, order.parameters)
         runs[order.key] = runs[order.key] ?? hookEnding
     }
 

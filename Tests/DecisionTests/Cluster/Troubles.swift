@@ -8,6 +8,7 @@ import Testing
 struct Trouble: Sendable, CustomTestStringConvertible {
     let testDescription: String
     var plan = Plan.measured()
+    var hasThreeControllers = false
     /// What its briefing has to say first.
     let service: Briefing.Service
     /// Whether its command alone brings customers back.
@@ -16,7 +17,7 @@ struct Trouble: Sendable, CustomTestStringConvertible {
 
     /// The cluster a minute later.
     func lived() -> Cluster {
-        let cluster = Cluster.healthy(plan)
+        let cluster = hasThreeControllers ? Cluster.ofThree(plan) : Cluster.healthy(plan)
         cluster.gauges = ["a": 0, "b": 0]
         cluster.run(for: .seconds(5))
         cause(cluster)
@@ -130,6 +131,10 @@ struct Trouble: Sendable, CustomTestStringConvertible {
     ]
 
     private static let whileItServes = [
+        Trouble(testDescription: "an etcd member is dead", hasThreeControllers: true, service: .served) {
+            $0.probe { $0.members[0].state = .unreachable }
+            $0.run(for: .seconds(60))
+        },
         Trouble(testDescription: "nothing", service: .served) { _ in },
         Trouble(testDescription: "a region has died, and the other has taken over", service: .served) { $0.kill("a") },
         Trouble(testDescription: "a bad release answers with errors", service: .served) { $0.serving.remove("a") },

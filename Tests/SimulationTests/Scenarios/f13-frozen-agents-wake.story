@@ -55,7 +55,7 @@
                        - c votes down: 2 of 2 agents see it down
   36.42  people       are told: resolved: losing one more controller fences b
   37.01  people       are told: resolved: no decisions possible
-  46.12  controller2  a is healthy for app1
+  46.11  controller2  a is healthy for app1
                        - 2 of 2 agents report
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up

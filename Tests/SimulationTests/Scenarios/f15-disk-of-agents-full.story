@@ -38,6 +38,20 @@
   14.45  b1           is gone
   15.36  b2           is gone
   15.45  b1           starts
+  15.62  controller2  b is degraded for app1
+                       - 2 of 2 agents report
+                       - a abstains: agents not heard
+                       - c votes up: 2 of 2 agents see it up
+  15.62  people       are paged: Customers cannot use app1: active region b is degraded
+                       - waits for: your decision: nothing happens by itself
+                       - either: retry: the step runs again, and the rest after it
+                       - holdfast executions retry app1-1 deploy --reason INC-1
+                       - or: skip: the rest runs without what deploy does
+                       - holdfast executions skip app1-1 deploy --reason INC-1
+                       - or: abort: nothing more starts, and it does not go back to a; customers are not served until the move is finished
+                       - holdfast executions abort app1-1 --reason INC-1
+                       - to try it again, once the cause is repaired:
+                       - holdfast executions retry app1-1 deploy --reason INC-1
   16.02  controller2  a is unknown for app1
                        - 0 of 2 agents report
                        - agent a1 not heard for 11s685ms
@@ -54,7 +68,7 @@
   24.00  WORLD        over: fill the disk of b2 for 20s
   24.01  b1           lets app1 be written in b
   27.06  b2           starts
-  27.52  b2           lets app1 be written in b
+  27.51  b2           lets app1 be written in b
   30.00  WORLD        order retry of app1
   30.00  controller2  app1-1: deploy tried again by ada: once more
   30.00  controller2  app1-1: deploy begins, try 2 on b1
@@ -80,11 +94,16 @@
   32.14  controller2  app1-1: smoke begins, try 1
   32.15  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   32.15  controller2  app1-1 ended, succeeded: every step is done
-  32.16  people       are told: app1 runs in b (app1-1, succeeded)
   32.16  people       are told: resolved: app1-1: deploy needs a person
+  32.16  people       are told: app1 runs in b (app1-1, succeeded)
   32.30  customers    1 acknowledged writes of 0s of app1 are not in b
   32.30  customers    write app1 in b again, after 27s500ms without
-  39.12  people       are paged: Customers can use app1: losing one more controller fences b
+  37.62  controller2  b is healthy for app1
+                       - 2 of 2 agents report
+                       - a abstains: agents not heard
+                       - c votes up: 2 of 2 agents see it up
+  37.62  people       are told: resolved: app1: active region b is degraded
+  39.11  people       are paged: Customers can use app1: losing one more controller fences b
                        - holdfast agents
 
 held    expect "deploy refused: this agent cannot write its state to disk"

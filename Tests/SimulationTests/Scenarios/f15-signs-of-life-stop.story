@@ -15,6 +15,8 @@
   75.00  WORLD        over: power off h3 for 60s
   75.01  controller3  leads, term 2
   75.05  a2           lets app1 be written in a
+  75.11  people       are paged: Customers can use app1: the fence of agent a2 in the active region a was closed for a while
+                       - holdfast agents
   75.30  customers    write app1 in a again, after 56s without
   75.33  a1           lets app1 be written in a
   85.01  outside      hears signs of life again
