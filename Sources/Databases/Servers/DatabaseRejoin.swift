@@ -259,11 +259,19 @@ package struct DatabaseRejoin {
         case (true, false): return .unknown(Self.otherPast)
         case (true, true):
             // A source sends only what is on its disk. If it has less, it was restored since.
-            guard let end = await files.logEnd(control), end > leader.end,
+            guard let end = await furthestPosition(control), end > leader.end,
                 let source = try? ReplicationSource(at: leader.place, within: ServerOrder.patience), end > source.end
             else { return .none }
             return .unknown("the source lacks writes that this server has")
         }
+    }
+
+    /// A standby that reconnects streams its last segment anew, so a restored source may have overwritten the end of its WAL files.
+    private func furthestPosition(_ control: ControlData) async -> LogPosition? {
+        let replayed: LogPosition? =
+            if case .standby(let standby)? = try? order.look() { standby.replayed } else { nil }
+        let written: LogPosition? = await files.logEnd(control)
+        return [written, replayed, control.start, control.recoveredTo].compactMap { $0 }.max()
     }
 
     /// What was committed here since a promotion by hand, or by a move that was rolled back.

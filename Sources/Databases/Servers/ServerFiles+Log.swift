@@ -152,6 +152,8 @@ struct ControlData: Hashable {
     var timeline: Int
     /// From here on its log of that timeline is certainly there; everything before is already saved in the data.
     var start: LogPosition
+    /// How far a standby has certainly replayed.
+    var recoveredTo: LogPosition?
     /// From here on it applies its log when it starts.
     var redo: LogPosition
     /// Whether it follows another server, or did when it stopped.
@@ -179,7 +181,7 @@ struct ControlData: Hashable {
         self.system = system
         // Just after a promotion, the last checkpoint is still on the previous timeline.
         let recovered = values["Min recovery ending loc's timeline"].flatMap { Int($0) } ?? 0
-        let recoveredTo = values["Minimum recovery ending location"].flatMap { LogPosition($0) }
+        recoveredTo = values["Minimum recovery ending location"].flatMap { LogPosition($0) }
         self.timeline = max(timeline, recovered)
         start = recovered > timeline ? recoveredTo ?? checkpoint : checkpoint
         redo = values["Latest checkpoint's REDO location"].flatMap { LogPosition($0) } ?? checkpoint
