@@ -171,6 +171,8 @@ import Testing
         let snapshot = "\(source.directory).snapshot"
         try Program("cp", "-a", source.directory, snapshot).expectSuccess()
         try host.control(source, "start").expectSuccess()
+        // More than the restored source writes by itself, in hint bits and checkpoints.
+        try source.execute("INSERT INTO orders (number) SELECT generate_series(10001, 30000)")
         try await host.requireEqual(server, source)
         try host.control(source, "stop").expectSuccess()
         try Program("rm", "-r", source.directory).expectSuccess()
