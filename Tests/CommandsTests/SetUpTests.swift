@@ -130,10 +130,16 @@ struct SetUpTests {
         #expect(try await check().next == last)
 
         var ready = ReadinessView(application: "shop", active: "us-east-1", target: "us-west-2", obstacles: [])
-        ready.obstacles = [.init("DNS is not adopted", remedy: "holdfast dns adopt shop public --reason WHY")]
+        ready.obstacles = [
+            .init(
+                "DNS is not adopted",
+                remedy: .run("holdfast dns adopt shop public --reason WHY"),
+                unadopted: "public"
+            )
+        ]
         world.state.withLock { ($0.agents, $0.ready) = (Self.hosts.map { AgentID($0) }, [ready]) }
         #expect(try await check().next == #"holdfast dns adopt shop public --reason "first plan""#)
-        world.state.withLock { $0.ready[0].obstacles = [.init("frozen", remedy: "holdfast unfreeze")] }
+        world.state.withLock { $0.ready[0].obstacles = [.init("frozen", remedy: .run("holdfast unfreeze"))] }
         #expect(try await check().next == "holdfast unfreeze")
         world.state.withLock { $0.ready[0].obstacles = [] }
         #expect(try await check().isGuarded)

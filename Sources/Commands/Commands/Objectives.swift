@@ -98,7 +98,7 @@ enum ObjectivesText {
         [
             StyledText(),
             StyledText(application.rawValue, .strong) + StyledText(": \(divergence.summary)", .warning),
-            StyledText("  \(divergence.advice)", .accent),
+            StyledText("  \(divergence.remedy.text)", .accent),
         ]
     }
 }

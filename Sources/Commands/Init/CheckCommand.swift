@@ -114,7 +114,10 @@ private struct Survey {
         guard progress.setUp.contains(host.address) else { return }
         let program = host.controller.map(online.contains) == false ? "holdfast-controller" : "holdfast-agent"
         let remedy = "ssh root@\(host.address) '\(program) --check; systemctl status \(program)'"
-        let obstacle = ReadinessView.Obstacle("\(program) on \(host.address) is not connected", remedy: remedy)
+        let obstacle = ReadinessView.Obstacle(
+            "\(program) on \(host.address) is not connected",
+            remedy: .inspect(remedy)
+        )
         // Without controllers no agent is.
         obstacles.insert(obstacle, at: program == "holdfast-controller" ? 0 : obstacles.count)
     }
@@ -132,7 +135,7 @@ private struct Survey {
         progress.isPlanApplied = true
         let (adoptions, others) = (ready.obstacles.filter(\.isAdoption), ready.obstacles.filter { !$0.isAdoption })
         progress.isDNSAdopted = adoptions.isEmpty
-        obstacles += adoptions + others + (ready.doubt.map { [.init($0, remedy: "holdfast ready")] } ?? [])
+        obstacles += adoptions + others + (ready.doubt.map { [.init($0, remedy: .inspect("holdfast ready"))] } ?? [])
         notes += ready.notes ?? []
     }
 
@@ -145,7 +148,7 @@ private struct Survey {
 }
 
 extension ReadinessView.Obstacle {
-    fileprivate var isAdoption: Bool { remedy?.contains("holdfast dns adopt ") == true }
+    fileprivate var isAdoption: Bool { unadopted != nil }
 }
 
 /// What `--output json` prints of a set-up.

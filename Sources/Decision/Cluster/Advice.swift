@@ -27,16 +27,17 @@ extension ApplicationState {
             ? "holdfast status" : "holdfast failover \(plan.application) --to \(assignment.region) --reason …"
     }
 
+    var finishingRemedy: Remedy { isActiveRegionJudgedLost ? .inspect(finishingMove) : .run(finishingMove) }
+
     /// The command that ends the freeze that holds it: its own, or that of everything.
     func unfreezing(at time: Timestamp) -> String {
         "holdfast unfreeze\(freeze?.isInForce(at: time) == true ? " \(plan.application)" : "") --reason …"
     }
 
-    /// For each group of records that is not managed here yet.
-    var commandsToAdopt: [String] {
-        plan.dns.map(\.id).filter { !adoptedDNS.contains($0) }
-            .map { "holdfast dns adopt \(plan.application) \($0) --reason …" }
-    }
+    /// The groups of records that Holdfast does not manage yet.
+    var unadoptedDNS: [DNSGroupID] { plan.dns.map(\.id).filter { !adoptedDNS.contains($0) } }
+
+    func command(toAdopt group: DNSGroupID) -> String { "holdfast dns adopt \(plan.application) \(group) --reason …" }
 
     /// Why nothing is done for it since a restore.
     var hold: String? {

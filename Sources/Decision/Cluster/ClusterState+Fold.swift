@@ -60,7 +60,7 @@ extension ClusterState {
         case .delivered(let key, let channel, let title, let severity, _):
             noteDelivery(of: key, on: channel)
             failedDeliveries[channel] = nil
-            switch severity ?? severityOfOldRecord(title, about: key) {
+            switch severity ?? UnkeyedRecords.severity(ofTitle: title, isIncidentOpen: isOpen(key)) {
             case .page:
                 standingPages[key, default: []].insert(channel)
                 for id in incidents.keys where incidents[id]?.subject.deduplicationKey == key {
@@ -98,12 +98,6 @@ extension ClusterState {
             applications[application]?.review = ReviewState(since: time, seen: present)
         }
         applications[application]?.review?.compare(present, at: time)
-    }
-
-    /// What earlier releases delivered while an incident was open stood beside its page.
-    private func severityOfOldRecord(_ title: String, about key: String) -> Notification.Severity {
-        if title.hasPrefix("resolved: ") { return .resolved }
-        return isOpen(key) ? .page : .note
     }
 
     // MARK: Applications
@@ -170,11 +164,11 @@ extension ClusterState {
     private mutating func retitleIncident(about region: RegionID, of application: ApplicationID, _ verdict: Verdict) {
         guard [.failed, .unreachable].contains(verdict), applications[application]?.assignment.region == region,
             let open = openIncident(about: .region(region, application)),
-            [Verdict.degraded, .isolated, .unknown].contains(where: { open.title.hasSuffix($0.words(onActive: region)) }
-            )
+            [Verdict.degraded, .isolated, .unknown].contains(where: { open.titleFacts.contains(.verdict(region, $0)) })
         else { return }
         let names = open.subject.application.map { "\($0): " } ?? ""
         incidents[open.id]?.title = names + verdict.words(onActive: region)
+        incidents[open.id]?.titleFacts = ReportedFacts()
     }
 
     private mutating func apply(_ event: DNSEvent) {
@@ -372,16 +366,21 @@ extension ClusterState {
 
     private mutating func apply(_ event: IncidentEvent, at time: Timestamp) {
         switch event {
-        case .opened(let id, let subject, let title):
-            incidents[id] = Incident(id: id, subject: subject, title: title, openedAt: time, timeline: [])
+        case .opened(let id, let subject, let title, let keys):
+            var incident = Incident(id: id, subject: subject, title: title, openedAt: time, timeline: [])
+            incident.facts.add(keys, text: title, at: 0)
+            incident.titleFacts = incident.facts
+            incidents[id] = incident
             unresolved[subject, default: []].insert(id)
             if let application = subject.application { join(application, id, at: time) }
         case .joined(let id, let application): join(application, id, at: time)
         case .left(let id, let application, _):
             incidents[id]?.members.removeAll { $0 == application }
             forgetTrouble(of: application)
-        case .noted(let id, let text, let by):
-            if by == nil, incidents[id]?.cause == nil { incidents[id]?.cause = text }
+        case .noted(let id, let text, let by, let keys):
+            guard by == nil, let position = incidents[id]?.timeline.count else { return }
+            if incidents[id]?.cause == nil { incidents[id]?.cause = text }
+            incidents[id]?.facts.add(keys, text: text, at: position)
         case .acknowledged(let id, let by, _):
             let commander = incidents[id]?.commander ?? by
             incidents[id]?.acknowledgedBy = by

@@ -84,14 +84,14 @@ package struct ClusterState: Sendable {
         }
     }
 
-    /// Whether the open incident about it contains these words already, also from an earlier leader.
-    func hasTold(_ words: String, about subject: IncidentSubject) -> Bool {
-        openIncident(about: subject)?.says(words) ?? false
+    /// Whether the open incident about the subject has reported it, also under an earlier leader.
+    func hasReported(_ fact: IncidentFact, about subject: IncidentSubject) -> Bool {
+        openIncident(about: subject)?.facts.contains(fact) ?? false
     }
 
-    /// The same of any incident about it, open or resolved.
-    func hasEverTold(_ words: String, about subject: IncidentSubject) -> Bool {
-        incidents.values.contains { $0.subject == subject && $0.says(words) }
+    /// The same of any incident about the subject, open or resolved.
+    func hasEverReported(_ fact: IncidentFact, about subject: IncidentSubject) -> Bool {
+        incidents.values.contains { $0.subject == subject && $0.facts.contains(fact) }
     }
 
     /// The order in which one failure moves applications.
@@ -251,8 +251,9 @@ package struct Incident: Hashable, Sendable {
     var joinedAt: [ApplicationID: Timestamp] = [:]
     /// The channels on which people were paged about it.
     package var told: Set<ChannelID> = []
-
-    fileprivate func says(_ words: String) -> Bool { timeline.contains { $0.text.contains(words) } }
+    var facts = ReportedFacts()
+    /// What its title reports.
+    var titleFacts = ReportedFacts()
 
     /// The title with what it concerns; a title about one application names it already.
     package var headline: String {

@@ -87,21 +87,6 @@ extension ClusterState {
     }
 }
 
-extension Incident {
-    // Journals are read by these words: they must not change.
-    static func note(ofMoving application: ApplicationID, to target: RegionID, _ cost: String) -> String {
-        "\(application) moves to \(target), and \(cost)"
-    }
-
-    /// What was said of the loss when a move began.
-    func loss(ofMoving application: ApplicationID, to target: RegionID) -> String? {
-        let words = Self.note(ofMoving: application, to: target, "")
-        return timeline.reversed().lazy.filter { $0.by == nil }
-            .compactMap { entry in entry.text.firstRange(of: ": \(words)").map { String(entry.text[$0.upperBound...]) }
-            }.first
-    }
-}
-
 extension IncidentSubject {
     /// Whether customers may be without the application.
     var isLossOfService: Bool {

@@ -50,7 +50,8 @@ extension Operators {
         }
         apply(plan, version, offer, by: name)
         let next =
-            (cluster.applications[plan.application]?.commandsToAdopt ?? []) + trials(in: plan, after: state)
+            (cluster.applications[plan.application].map { $0.unadoptedDNS.map($0.command(toAdopt:)) } ?? [])
+            + trials(in: plan, after: state)
         let steps = next.map { "; next: \($0)" }.joined()
         let message = "plan of \(plan.application) is applied, version \(version)\(steps)\(warning)"
         answer(request, .done, message, body: .planChange(view))

@@ -10,16 +10,17 @@ extension People {
         for (application, times) in report.host.fencesFoundOpen.sorted(by: { $0.key < $1.key })
         where times > known[application, default: 0] {
             let subject = IncidentSubject.fence(agent.id, application)
-            let count = "times found open since the agent's process \(report.process) began: \(times)"
+            let fact = IncidentFact.fenceFoundOpen(process: "\(report.process)", times: times)
             // A controller that has just started hears again what its predecessor has paged.
-            guard !cluster.hasEverTold(count, about: subject) else { continue }
+            guard !cluster.hasEverReported(fact, about: subject) else { continue }
             raise(
                 subject,
                 "\(application): the closed fence of agent \(agent.id) in \(agent.region) was found open, and is closed again",
                 details: [
                     "writes were possible there: compare the data of both sides, and find out who opened it",
-                    count,
-                ]
+                    "times found open since the agent's process \(report.process) began: \(times)",
+                ],
+                facts: [fact]
             )
         }
     }
@@ -34,7 +35,12 @@ extension People {
         let others = staying.count > 1 ? " and \(staying.count - 1) more" : ""
         let title = "\(task.application): \(first.name) \(first.type)\(others) would not move with it"
         let details = watch.recordsThatStay(of: state).flatMap { $0.split(separator: "\n").map(String.init) }
-        raiseOnce(subject, title, details: details)
+        let fact = IncidentFact.unmanagedRecords(
+            name: "\(first.name)",
+            type: "\(first.type)",
+            others: staying.count - 1
+        )
+        raiseOnce(fact, about: subject, title, details: details)
     }
 
     /// Pages for checks whose trouble no verdict shows: those that cannot be run, that warn, that are not critical, and those of
@@ -45,26 +51,41 @@ extension People {
             guard case .check(let check, let application) = subject,
                 isNews(subject, afterMovesOf: application)
             else { continue }
-            raiseOnce(subject, "\(application): the check \(check) cannot be run", details: agents)
+            raiseOnce(
+                .check(.notRun),
+                about: subject,
+                "\(application): the check \(check) cannot be run",
+                details: agents
+            )
         }
         let stopped = pageAboutStoppedStandbys()
         for (subject, agents) in lastingWarnings(at: now.instant).inOrder where !stopped.contains(subject) {
             guard case .check(let check, let application) = subject,
                 isNews(subject, afterMovesOf: application)
             else { continue }
-            raiseOnce(subject, "\(application): the check \(check) warns", details: agents)
+            raiseOnce(.check(.warning), about: subject, "\(application): the check \(check) warns", details: agents)
         }
         for (subject, agents) in backups.inOrder {
             guard case .check(let check, let application) = subject, !isToldOtherwise(check, of: application)
             else { continue }
-            raiseOnce(subject, "\(application): the backups fail the check \(check)", details: agents)
+            raiseOnce(
+                .check(.backupsFail),
+                about: subject,
+                "\(application): the backups fail the check \(check)",
+                details: agents
+            )
         }
         for (subject, agents) in uncountedFailures(at: now.instant).inOrder {
             guard case .check(let check, let application) = subject,
                 cluster.applications[application].map(watch.isWell) == true,
                 isNews(subject, afterMovesOf: application)
             else { continue }
-            raiseOnce(subject, "\(application): the check \(check) is down in the active region", details: agents)
+            raiseOnce(
+                .check(.down),
+                about: subject,
+                "\(application): the check \(check) is down in the active region",
+                details: agents
+            )
         }
         for incident in cluster.openIncidents
         where idle[incident.subject] == nil && backups[incident.subject] == nil && !stopped.contains(incident.subject) {
@@ -106,7 +127,12 @@ extension People {
                     continue
                 }
                 let title = "\(application): \(stop.region) gets no writes from \(active)"
-                raiseOnce(.check(stop.check, application), title, details: [stop.cause])
+                raiseOnce(
+                    .replicationStopped(stop.region, source: active),
+                    about: .check(stop.check, application),
+                    title,
+                    details: [stop.cause]
+                )
             }
         }
         return subjects

@@ -65,8 +65,8 @@ extension People {
         guard isLeader else { return }
         let incident = cluster.nextIncident
         let text = "\(trouble.reason), from \(trouble.since) to \(now.wall); people were paged without the store"
-        record(.incident(.opened(id: incident, subject: .quorum, title: Self.quorumTitle)))
-        record(.incident(.noted(id: incident, text: text, by: nil)))
+        record(.incident(.opened(incident, about: .quorum, Self.quorumTitle)))
+        record(.incident(.noted(incident, [text])))
         record(.incident(.resolved(id: incident, by: nil, reason: reason)))
     }
 
@@ -143,8 +143,15 @@ extension People {
             controllers.known[controller] = Set(names)
             if names.isEmpty {
                 settle(subject, "it is ready for a failover again")
-            } else if !names.allSatisfy({ known?.contains($0) ?? cluster.hasTold($0, about: subject) }) {
-                raise(subject, Self.title(of: controller), details: shortfalls.map(\.words) + defects.map(\.words))
+            } else if !names.allSatisfy({
+                known?.contains($0) ?? cluster.hasReported(.controllerLacks($0), about: subject)
+            }) {
+                raise(
+                    subject,
+                    Self.title(of: controller),
+                    details: shortfalls.map(\.words) + defects.map(\.words),
+                    facts: names.map { .controllerLacks($0) }
+                )
             }
         }
         for incident in cluster.openIncidents {

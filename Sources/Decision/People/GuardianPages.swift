@@ -14,7 +14,8 @@ extension People {
         for application in (watch.agents[agent]?.hello?.fences ?? []).map(\.application)
         where cluster.applications[application] != nil {
             raiseOnce(
-                .fence(agent, application),
+                .duplicateAgent(agent),
+                about: .fence(agent, application),
                 "\(application): two hosts work as agent \(agent)",
                 details: [
                     "both have its certificate: stop the agent on the wrong host, and give that host a certificate of its own "
@@ -60,7 +61,12 @@ extension People {
             let news = guardians.filter { known?.saysLost($0.agent) != true }
             guard !news.isEmpty else { continue }
             let names = news.map(\.agent.rawValue).joined(separator: ", ")
-            raise(subject, "\(region): fences closed after the loss of \(names)", details: news.map(\.words))
+            raise(
+                subject,
+                "\(region): fences closed after the loss of \(names)",
+                details: news.map(\.words),
+                facts: news.map { .agentSilent($0.agent) }
+            )
         }
         for incident in cluster.openIncidents {
             if case .guardians(let region) = incident.subject { review(incident, about: region) }
@@ -75,7 +81,7 @@ extension People {
             return settle(incident.subject, "no agent of \(region) is missing, or nothing is active there")
         }
         for agent in back {
-            record(.incident(.noted(id: incident.id, text: LostGuardian.returnNote(of: agent.id), by: nil)))
+            record(.incident(.noted(incident.id, ["agent \(agent.id) is heard again"], facts: [.agentBack(agent.id)])))
         }
     }
 }
@@ -110,7 +116,7 @@ extension People {
         let id = cluster.nextIncident
         let title = lapsed.headline("writes were refused while no controller renewed the leases")
         let reason = "controller \(settings.id) grants leases again"
-        record(.incident(.opened(id: id, subject: .quorum, title: title)))
+        record(.incident(.opened(id, about: .quorum, title)))
         record(.incident(.resolved(id: id, by: nil, reason: reason)))
         notify(.note, .quorum, id, title, [reason], to: channels(for: lapsed))
     }
@@ -132,21 +138,16 @@ private struct LostGuardian {
 
     var words: String {
         """
-        \(Self.lossNote(of: agent)), so its fence has closed for \(applications.map(\.rawValue).joined(separator: ", ")): start it, \
+        agent \(agent) is silent, so its fence has closed for \(applications.map(\.rawValue).joined(separator: ", ")): start it, \
         or holdfast agents drain \(agent) --reason …
         """
     }
-
-    // Journals are read by these words: they must not change.
-    static func lossNote(of agent: AgentID) -> String { "agent \(agent) is silent" }
-    static func returnNote(of agent: AgentID) -> String { "agent \(agent) is heard again" }
 }
 
 extension Incident {
     /// Whether its last entry about that agent is the loss.
     fileprivate func saysLost(_ agent: AgentID) -> Bool {
-        let (lost, back) = (LostGuardian.lossNote(of: agent), LostGuardian.returnNote(of: agent))
-        return timeline.last { $0.text.contains(lost) || $0.text.contains(back) }?.text.contains(lost) ?? false
+        facts.position(of: .agentSilent(agent)) ?? -1 > facts.position(of: .agentBack(agent)) ?? -1
     }
 }
 
@@ -199,7 +200,12 @@ extension People {
         let missing = board.controllerSet.everyone.filter { controller in
             thin.keys.contains { !$0.granting.contains(controller) }
         }
-        raise(.leases, "losing one more controller fences \(regions)", details: lines + missing.flatMap(causes))
+        raise(
+            .leases,
+            "losing one more controller fences \(regions)",
+            details: lines + missing.flatMap(causes),
+            facts: missing.filter { !member.isThere($0) }.flatMap(storeFaults).map(\.fact)
+        )
     }
 
     /// Why a controller gives guardians no grants, and the fix. Its member of etcd is often lost with it.
@@ -208,12 +214,13 @@ extension People {
         guard !member.isThere(controller) else {
             return ["\(title) is online, but these agents get no grants from it: \(board.connecting(to: controller))"]
         }
-        let faults = watch.storeMembers(at: now).faults.filter {
-            $0.region != nil && $0.region == board.places[controller]?.region
-        }
         return [
             "\(title) is down or cut off: restart no other, and on its host run systemctl start holdfast-controller"
-        ] + faults.map(\.words)
+        ] + storeFaults(beside: controller).map(\.words)
+    }
+
+    private func storeFaults(beside controller: ControllerID) -> [StoreMembers.Fault] {
+        watch.storeMembers(at: now).faults.filter { $0.region != nil && $0.region == board.places[controller]?.region }
     }
 
     private static func words(of lease: ThinLease, guardians: Int) -> String {

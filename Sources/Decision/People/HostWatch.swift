@@ -99,13 +99,18 @@ extension People {
             guard known[trouble.name] == nil else { return false }
             // A new leader knows it from the incident, also where the agent comes back a moment later.
             guard isNewLeader, hostWatch.ended[trouble.name] == nil else { return true }
-            return ![" ", ":"].contains { cluster.hasTold(trouble.name + $0, about: subject) }
+            return !cluster.hasReported(.hostFault(trouble.name), about: subject)
         }
         hostWatch.note(Set(found.map(\.name)), about: subject, at: now.instant)
         if let first = news.first {
             let regions = Set(news.map(\.region.rawValue)).sorted().joined(separator: ", ")
             let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
-            return raise(subject, "\(regions): \(first.name) \(first.state)\(more)", details: news.map(\.words))
+            return raise(
+                subject,
+                "\(regions): \(first.name) \(first.state)\(more)",
+                details: news.map(\.words),
+                facts: news.map { .hostFault($0.name) }
+            )
         }
         guard hostWatch.told[subject]?.isEmpty == true, cluster.openIncident(about: subject) != nil,
             hasHeardAllHosts
@@ -134,14 +139,17 @@ extension People {
         guard due <= now.instant else { return }
         let endings = hostWatch.endings.sorted { ($0.value, $0.key.words) < ($1.value, $1.key.words) }
         (hostWatch.endings, hostWatch.endingsDueAt) = ([:], nil)
-        let news = endings.map { peer, end in "the certificate of \(peer.words) ends at \(end): \(peer.renewal)" }
-            .filter { !cluster.hasEverTold($0, about: .certificates) }
+        let fact = { (peer: PeerIdentity, end: Timestamp) in
+            IncidentFact.certificateExpires(holder: peer.words, at: end)
+        }
+        let unreported = endings.filter { !cluster.hasEverReported(fact($0.key, $0.value), about: .certificates) }
+        let news = unreported.map { peer, end in "the certificate of \(peer.words) ends at \(end): \(peer.renewal)" }
         guard !news.isEmpty, let first = endings.first?.value else { return }
         let title =
             news.count == 1 ? "a certificate ends at \(first)" : "\(news.count) certificates end, the first at \(first)"
         let id = cluster.nextIncident
-        record(.incident(.opened(id: id, subject: .certificates, title: title)))
-        record(.incident(.noted(id: id, text: news.joined(separator: "; "), by: nil)))
+        record(.incident(.opened(id, about: .certificates, title)))
+        record(.incident(.noted(id, news, facts: unreported.map { fact($0.key, $0.value) })))
         record(.incident(.resolved(id: id, by: nil, reason: "there is time to renew them")))
         notify(.note, .certificates, id, title, news, to: channels(for: nil))
     }

@@ -4,29 +4,27 @@ import OperatorAPI
 // Incidents, their pages, and questions.
 extension People {
     /// Opens the incident about a subject, or adds to it, and pages.
-    mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String]) {
+    mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String], facts: [IncidentFact] = []) {
         guard isLeader else { return }
         let incident: IncidentID
         var about = subject
         if let open = cluster.openIncident(about: subject) {
             (incident, about) = (open.id, open.subject)
-            record(.incident(.noted(id: incident, text: ([title] + details).joined(separator: "; "), by: nil)))
+            record(.incident(.noted(incident, [title] + details, facts: facts)))
         } else {
             incident = cluster.nextIncident
-            record(.incident(.opened(id: incident, subject: subject, title: title)))
+            record(.incident(.opened(incident, about: subject, title, facts: facts)))
             // Readers of the incident should see the text of the page later.
-            if !details.isEmpty {
-                record(.incident(.noted(id: incident, text: details.joined(separator: "; "), by: nil)))
-            }
+            if !details.isEmpty { record(.incident(.noted(incident, details))) }
         }
         let application = subject.application
         notify(.page, about, incident, title, details, application: application, to: channels(for: application))
     }
 
     /// Raises repeated trouble, unless the open incident contains it already.
-    mutating func raiseOnce(_ subject: IncidentSubject, _ title: String, details: [String]) {
-        guard !cluster.hasTold(title, about: subject) else { return }
-        raise(subject, title, details: details)
+    mutating func raiseOnce(_ fact: IncidentFact, about subject: IncidentSubject, _ title: String, details: [String]) {
+        guard !cluster.hasReported(fact, about: subject) else { return }
+        raise(subject, title, details: details, facts: [fact])
     }
 
     /// Resolves the incident about a subject, if there is one, and reports that; if it concerns others too, only this part ends.

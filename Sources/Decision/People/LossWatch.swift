@@ -1,4 +1,5 @@
 import Domain
+import OperatorAPI
 
 /// What the loss of each active region would cost, as this controller has seen it.
 struct LossWatch: Sendable {
@@ -89,7 +90,8 @@ extension People {
             details: losses.map {
                 "\($0.region): \($0.loss?.summary ?? "unknown, because some checks that measure it do not report")"
             } + watch.divergences(of: state, at: now.instant).map(\.note)
-                + ["a failover would be held"]
+                + ["a failover would be held"],
+            facts: watch.divergences(of: state, at: now.instant).map(\.fact)
         )
     }
 
@@ -97,14 +99,18 @@ extension People {
     private mutating func noteDivergences(of state: ApplicationState) {
         guard let incident = cluster.openIncident(about: .exposure(state.plan.application)) else { return }
         for divergence in watch.divergences(of: state, at: now.instant)
-        where !cluster.hasTold(divergence.advice, about: incident.subject) {
-            record(.incident(.noted(id: incident.id, text: divergence.note, by: nil)))
+        where !cluster.hasReported(divergence.fact, about: incident.subject) {
+            record(.incident(.noted(incident.id, [divergence.note], facts: [divergence.fact])))
         }
     }
 
     private static var exposurePatience: Duration { .seconds(15) }
     /// A new leader, or an agent that has just started, has the numbers by then.
     private static var unknownPatience: Duration { .seconds(60) }
+}
+
+extension DivergenceView {
+    fileprivate var fact: IncidentFact { .divergence(region, remedy: remedy.text) }
 }
 
 extension ClusterState {

@@ -11,8 +11,8 @@ extension People {
             let lines =
                 notes + (asked.map { [$0] } ?? []) + cluster.unwell(in: incident).prefix(Self.mostLines).map(situation)
             let age = (now.wall - incident.openedAt).brief
-            let title = "\(Incident.progress) \(age.text): \(incident.headline)"
-            record(.incident(.noted(id: incident.id, text: ([title] + lines).joined(separator: "; "), by: nil)))
+            let title = "open for \(age.text): \(incident.headline)"
+            record(.incident(.noted(incident.id, [title] + lines, facts: [.progress])))
             notify(.note, incident.subject, incident.id, title, lines, to: readers(of: incident))
         }
     }
@@ -60,14 +60,12 @@ extension Question {
 }
 
 extension Incident {
-    fileprivate static let progress = "open for"
-
     /// Facts alone tell little: who leads the work knows more.
     fileprivate func question(to commander: OperatorName) -> String {
         "\(commander), what do you know? holdfast incidents note \(id) \"…\""
     }
 
     fileprivate var lastProgress: Timestamp {
-        timeline.last { $0.by == nil && $0.text.hasPrefix("incident \(id): \(Self.progress)") }?.at ?? openedAt
+        facts.position(of: .progress).flatMap { timeline.dropFirst($0).first?.at } ?? openedAt
     }
 }

@@ -12,14 +12,14 @@ extension People {
         {
             // People know that it is no better.
             let news = "\(pair.application): \(verdict.words(onActive: pair.region))"
-            return record(.incident(.noted(id: open.id, text: ([news] + evidence).joined(separator: "; "), by: nil)))
+            return record(.incident(.noted(open.id, [news] + evidence)))
         }
         raise(
             about: pair.region,
             of: pair.application,
             verdict.words(onActive: pair.region),
             details: evidence + (watch.assessment(of: pair.region, for: pair.application)?.hints(by: state.plan) ?? []),
-            verdict: verdict
+            fact: .verdict(pair.region, verdict)
         )
     }
 
@@ -40,18 +40,16 @@ extension People {
 extension People {
     /// Opens the incident about a region in which an application is active, or adds to it, and pages: the same trouble of several
     /// applications within a moment is one page.
-    /// The `verdict` is the one that was just taken, if the page is about it.
     mutating func raise(
         about region: RegionID,
         of application: ApplicationID,
         _ what: String,
         details: [String],
-        verdict: Verdict? = nil
+        fact: IncidentFact? = nil
     ) {
         guard isLeader else { return }
-        let id = incident(about: region, of: application, what, verdict)
-        let lines = ["\(application): \(what)"] + details
-        record(.incident(.noted(id: id, text: lines.joined(separator: "; "), by: nil)))
+        let id = incident(about: region, of: application, what, fact)
+        record(.incident(.noted(id, ["\(application): \(what)"] + details, facts: [fact].compactMap(\.self))))
         gathering.pages[id, default: GatheredPages()].add(
             application,
             what,
@@ -66,9 +64,10 @@ extension People {
         about region: RegionID,
         of application: ApplicationID,
         _ what: String,
-        _ verdict: Verdict?
+        _ fact: IncidentFact?
     ) -> IncidentID {
         if let open = cluster.openIncident(about: .region(region, application)) { return open.id }
+        let verdict: Verdict? = if case .verdict(_, let verdict)? = fact { verdict } else { nil }
         let subject = verdict.flatMap { sharedSubject(region, $0) } ?? .region(region, application)
         let id: IncidentID
         if let open = cluster.openIncident(about: subject) {
@@ -76,7 +75,7 @@ extension People {
         } else {
             id = cluster.nextIncident
             let title = subject.application == nil ? what : "\(application): \(what)"
-            record(.incident(.opened(id: id, subject: subject, title: title)))
+            record(.incident(.opened(id, about: subject, title, facts: [fact].compactMap(\.self))))
         }
         if subject.application == nil { record(.incident(.joined(id: id, application: application))) }
         return id

@@ -27,7 +27,7 @@ extension People {
     mutating func pageAboutStore() {
         if let failure = store.unpagedUpkeep {
             store.unpagedUpkeep = nil
-            raiseOnce(.store, "the coordination store is filling up", details: [failure])
+            raiseOnce(.storeFillingUp, about: .store, "the coordination store is filling up", details: [failure])
         }
         // Without a quorum nothing can be journalled, and every controller pages by itself.
         guard !watch.isStoreSilent(at: now) else { return }
@@ -47,7 +47,7 @@ extension People {
         var news: [StoreMembers.Fault] = []
         for fault in faults {
             // An earlier leader may have paged.
-            let isKnown = !hasLedForLong && cluster.hasTold(fault.summary, about: .store)
+            let isKnown = !hasLedForLong && cluster.hasReported(fault.fact, about: .store)
             var standing = store.faults[fault.summary] ?? StoreWatch.StandingFault(since: now, isPaged: isKnown)
             standing.endedAt = nil
             if !standing.isPaged, now >= standing.since + QuorumWatch.patience {
@@ -58,7 +58,7 @@ extension People {
         }
         guard let first = news.first else { return }
         let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
-        raise(.store, first.summary + more, details: news.map(\.words) + consequences)
+        raise(.store, first.summary + more, details: news.map(\.words) + consequences, facts: news.map(\.fact))
     }
 
     private var consequences: [String] {
@@ -74,7 +74,7 @@ extension People {
         else {
             return false
         }
-        return cluster.hasTold(fault.summary, about: .leases)
+        return cluster.hasReported(fault.fact, about: .leases)
             || cluster.applications.keys.contains { cluster.openIncident(about: .region(region, $0)) != nil }
     }
 

@@ -33,44 +33,32 @@ extension Recovery {
             settle(subject, "DNS matches epoch \(task.token.epoch)")
         case .drifted(let details) where state.isHeld: noteDNSOfHeld(state, task.group.id, details)
         case .drifted(let details) where !mayBeRepaired(state):
-            noteDrift(
-                task,
-                subject,
-                "is not changed, because the last move is not finished",
-                details,
-                advice: neverActivated(state)
-            )
+            noteDrift(.moveUnfinished, of: task, details, advice: neverActivated(state))
         case .drifted(let details):
             if isAfterRepair || !dnsWatch.isExpected(key) {
-                noteDrift(task, subject, Self.repairing, details)
+                noteDrift(.repairing, of: task, details)
             }
             // If a repair did not help, the next one follows at the next look, not at once.
             if !isAfterRepair { emit(.repairDNS(task)) }
         case .otherTTL(let details): note(otherTTL: details, of: task, state, isAfterRepair: isAfterRepair)
         case .untouchable(let details, let mayBeAdopted):
             noteDrift(
-                task,
-                subject,
-                Self.untouchable,
+                .unmanaged,
+                of: task,
                 details,
                 advice: mayBeAdopted
                     ? ["to have it put right: holdfast dns adopt \(task.application) \(task.group.id) --reason …"] : []
             )
         case .unseen(let reason):
             guard dnsWatch.noteLostAnswer(key) else { return }
-            let title = "\(task.application): DNS \(task.group.id) cannot be read or repaired"
-            raiseOnce(subject, title, details: [reason])
+            raiseOnce(.dns(.unreadable), about: subject, title(of: .unreadable, in: task), details: [reason])
         }
     }
 
     /// Whether records of the group were seen to lead elsewhere, and not seen right since.
     func isAstray(_ group: DNSGroupID, of application: ApplicationID) -> Bool {
-        [Self.repairing, Self.untouchable].contains { cluster.hasTold($0, about: .dns(group, application)) }
+        [.repairing, .unmanaged].contains { cluster.hasReported(.dns($0), about: .dns(group, application)) }
     }
-
-    // Journals are read by these words: they must not change.
-    private static var repairing: String { "drifted; repairing it" }
-    private static var untouchable: String { "drifted, but Holdfast may not change it" }
 
     /// Customers are served, so a repair causes no page. A server that does not accept the TTL does, and is then left alone.
     private mutating func note(
@@ -80,18 +68,23 @@ extension Recovery {
         isAfterRepair: Bool
     ) {
         let subject = IncidentSubject.dns(task.group.id, task.application)
-        let what = "has a TTL that differs from the plan"
         if isAfterRepair {
-            noteDrift(task, subject, what, details, advice: ["set a TTL in the plan that the name server accepts"])
-        } else if !state.isHeld, mayBeRepaired(state),
-            !cluster.hasTold(title(task, what), about: subject)
-        {
+            noteDrift(.otherTTL, of: task, details, advice: ["set a TTL in the plan that the name server accepts"])
+        } else if !state.isHeld, mayBeRepaired(state), !cluster.hasReported(.dns(.otherTTL), about: subject) {
             emit(.repairDNS(task))
         }
     }
 
-    private func title(_ task: DNSTask, _ what: String) -> String {
-        "\(task.application): DNS \(task.group.id) \(what)"
+    private func title(of fault: IncidentFact.DNSFault, in task: DNSTask) -> String {
+        let what: String =
+            switch fault {
+            case .unreadable: "cannot be read or repaired"
+            case .moveUnfinished: "is not changed, because the last move is not finished"
+            case .repairing: "drifted; repairing it"
+            case .unmanaged: "drifted, but Holdfast may not change it"
+            case .otherTTL: "has a TTL that differs from the plan"
+            }
+        return "\(task.application): DNS \(task.group.id) \(what)"
     }
 
     /// If the runbook never activated its target, it is unknown whether customers can be served there.
@@ -117,16 +110,15 @@ extension Recovery {
     }
 
     private mutating func noteDrift(
-        _ task: DNSTask,
-        _ subject: IncidentSubject,
-        _ what: String,
+        _ fault: IncidentFact.DNSFault,
+        of task: DNSTask,
         _ details: [String],
         advice: [String] = []
     ) {
-        let title = title(task, what)
-        guard !cluster.hasTold(title, about: subject) else { return }
+        let subject = IncidentSubject.dns(task.group.id, task.application)
+        guard !cluster.hasReported(.dns(fault), about: subject) else { return }
         record(.dns(.drifted(application: task.application, group: task.group.id, details: details)))
-        raise(subject, title, details: details + advice)
+        raise(subject, title(of: fault, in: task), details: details + advice, facts: [.dns(fault)])
     }
 
     /// Ends everything open about a group of records that the new plan no longer has. If the plan gives a group new values, that was

@@ -78,7 +78,8 @@ extension Recovery {
             let execution = state.drills[trip.drill]?.last?.execution
         else { return }
         raiseOnce(
-            .execution(execution, application),
+            .failbackDenied(application, home: home),
+            about: .execution(execution, application),
             "\(Notification.drillMark)\(application) cannot move back to \(home)",
             details: denials.map(\.description) + ["it moves as soon as nothing denies it"]
         )

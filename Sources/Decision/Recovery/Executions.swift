@@ -105,7 +105,7 @@ extension Recovery {
                     + orders.map { "holdfast executions \($0) --reason …" }
             )
         } else if let incident = execution.state.header.incident {
-            record(.incident(.noted(id: incident, text: "\(execution.id): \(alert.step): \(alert.text)", by: nil)))
+            record(.incident(.noted(incident, ["\(execution.id): \(alert.step): \(alert.text)"])))
         }
     }
 

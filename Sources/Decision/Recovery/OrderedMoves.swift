@@ -32,7 +32,9 @@ extension Recovery {
             let reasons = denials.map(\.description).joined(separator: "; ")
             return answer(request, .refused, "denied: \(reasons)", body: .move(view))
         }
-        let needless = remark(onNeedless: order, state) + remark(onObstaclesTo: intent.cause, state, to: chosen)
+        let warnings = warnings(ofNeedless: order, state) + warnings(ofObstaclesTo: intent.cause, state, to: chosen)
+        view.warnings = warnings.isEmpty ? nil : warnings
+        let needless = warnings.map { "; \($0)" }.joined()
         if order.dryRun {
             return answer(request, .done, "would move \(order.application) to \(chosen)\(needless)", body: .move(view))
         }
@@ -55,23 +57,23 @@ extension Recovery {
     }
 
     /// A failover may lose data; from a healthy region there is a better way.
-    private func remark(onNeedless order: MoveOrder, _ state: ApplicationState) -> String {
+    private func warnings(ofNeedless order: MoveOrder, _ state: ApplicationState) -> [String] {
         let source = state.assignment.region
         guard order.kind == .failover, watch.standingVerdict(on: source, of: order.application) == .healthy,
             watch.suspected(source, of: state) == nil
-        else { return "" }
-        return "; \(source) is healthy: holdfast switchover \(order.application) would wait for its last writes"
+        else { return [] }
+        return ["\(source) is healthy: holdfast switchover \(order.application) would wait for its last writes"]
     }
 
     /// What does not deny the move, for a person who may have another way.
-    private func remark(onObstaclesTo cause: FailoverCause, _ state: ApplicationState, to target: RegionID) -> String {
-        guard let scenario = state.plan.movingScenario(for: cause) else { return "" }
+    private func warnings(ofObstaclesTo cause: FailoverCause, _ state: ApplicationState, to target: RegionID)
+        -> [String]
+    {
+        guard let scenario = state.plan.movingScenario(for: cause) else { return [] }
         let found = obstacles(inRunbookOf: scenario, state, to: target) + gapsInFences(state)
         let ahead = otherStandbys(than: target, for: cause, state).filter(\.isAhead).map { $0.summary(beside: target) }
         let risk = cause.permitsRollback ? rollback(to: target, state).map { ["it is a rollback: \($0.risk)"] } : nil
-        let remarks =
-            (risk ?? []) + ahead + found.map(\.view.summary) + watch.archivingWarnings(of: state, movingTo: target)
-        return remarks.map { "; \($0)" }.joined()
+        return (risk ?? []) + ahead + found.map(\.view.summary) + watch.archivingWarnings(of: state, movingTo: target)
     }
 
     /// Begins a move that nothing denies: with what can be prepared, or else with the proposal.

@@ -134,8 +134,9 @@ extension Recovery {
         let subject = IncidentSubject.region(proposal.source, proposal.application)
         guard let incident = cluster.openIncident(about: subject) else { return }
         let cost = loss.map { "loses at most \($0.summary)" } ?? "how much it loses is unknown"
-        let text = Incident.note(ofMoving: proposal.application, to: proposal.target, cost)
-        record(.incident(.noted(id: incident.id, text: text, by: nil)))
+        let text = "\(proposal.application) moves to \(proposal.target), and \(cost)"
+        let fact = IncidentFact.loss(proposal.application, target: proposal.target, clause: cost)
+        record(.incident(.noted(incident.id, [text], facts: [fact])))
         let (application, channels) = (proposal.application, people.channels(for: proposal.application))
         notify(.note, subject, incident.id, text, [], application: application, to: channels)
     }

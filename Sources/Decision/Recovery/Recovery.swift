@@ -122,16 +122,22 @@ struct Recovery: Room {
 
 // All that a recovery may ask of ``People``.
 extension Recovery {
-    mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String]) {
-        people.raise(subject, title, details: details)
+    mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String], facts: [IncidentFact] = []) {
+        people.raise(subject, title, details: details, facts: facts)
     }
 
-    mutating func raiseOnce(_ subject: IncidentSubject, _ title: String, details: [String]) {
-        people.raiseOnce(subject, title, details: details)
+    mutating func raiseOnce(_ fact: IncidentFact, about subject: IncidentSubject, _ title: String, details: [String]) {
+        people.raiseOnce(fact, about: subject, title, details: details)
     }
 
-    mutating func raise(about region: RegionID, of application: ApplicationID, _ what: String, details: [String]) {
-        people.raise(about: region, of: application, what, details: details)
+    mutating func raise(
+        about region: RegionID,
+        of application: ApplicationID,
+        _ what: String,
+        details: [String],
+        fact: IncidentFact? = nil
+    ) {
+        people.raise(about: region, of: application, what, details: details, fact: fact)
     }
 
     mutating func settle(_ subject: IncidentSubject, _ reason: String) { people.settle(subject, reason) }

@@ -45,10 +45,9 @@ extension Recovery {
     mutating func noteDNSOfHeld(_ state: ApplicationState, _ group: DNSGroupID, _ details: [String]) {
         let subject = IncidentSubject.restored(state.plan.application)
         let text = "DNS \(group): \(details.joined(separator: "; "))"
-        guard let incident = cluster.openIncident(about: subject),
-            !cluster.hasTold(text, about: subject)
-        else { return }
-        record(.incident(.noted(id: incident.id, text: text, by: nil)))
+        let fact = IncidentFact.dnsAfterRestore(group, records: details)
+        guard let incident = cluster.openIncident(about: subject), !incident.facts.contains(fact) else { return }
+        record(.incident(.noted(incident.id, [text], facts: [fact])))
     }
 
     // MARK: The answer

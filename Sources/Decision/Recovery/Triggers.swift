@@ -95,8 +95,9 @@ extension Recovery {
     private mutating func notifyOfNoRepair(_ scenario: Scenario, _ state: ApplicationState, without hook: HookName) {
         let (region, application) = (state.assignment.region, state.plan.application)
         let what = "\(scenario.id) cannot repair \(region): no agent there has the hook \(hook)"
-        guard !cluster.hasTold("\(application): \(what)", about: .region(region, application)) else { return }
-        raise(about: region, of: application, what, details: [])
+        let fact = IncidentFact.missingHook(application, scenario.id, region, hook)
+        guard !cluster.hasReported(fact, about: .region(region, application)) else { return }
+        raise(about: region, of: application, what, details: [], fact: fact)
     }
 
     /// The verdict on the active region that a majority of the controllers holds and that starts the scenario.

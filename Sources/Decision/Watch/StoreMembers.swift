@@ -54,6 +54,7 @@ struct StoreMembers: Sendable {
         /// No member takes writes, or soon none will.
         var stopsWrites = false
 
+        var fact: IncidentFact { .storeFault(summary) }
         var words: String { "\(summary)\(detail.map { " (\($0))" } ?? ""): \(fix)" }
     }
 

@@ -1,11 +1,13 @@
 /// Records about an incident.
 package enum IncidentEvent: Hashable, Codable, Sendable {
-    case opened(id: IncidentID, subject: IncidentSubject, title: String)
+    /// Journal formats 1 to 3 have no `keys`.
+    case opened(id: IncidentID, subject: IncidentSubject, title: String, keys: [IncidentKey]? = nil)
     /// The trouble concerns this application too.
     case joined(id: IncidentID, application: ApplicationID)
     /// For this application it is over.
     case left(id: IncidentID, application: ApplicationID, reason: String)
-    case noted(id: IncidentID, text: String, by: OperatorName?)
+    /// An operator's note has no `keys` either.
+    case noted(id: IncidentID, text: String, by: OperatorName?, keys: [IncidentKey]? = nil)
     /// With a channel, the name is what its service or the person said; without one, an operator's certificate proves it.
     case acknowledged(id: IncidentID, by: OperatorName, channel: ChannelID? = nil)
     /// Another person leads the work on it.
@@ -20,7 +22,7 @@ package enum IncidentEvent: Hashable, Codable, Sendable {
 extension IncidentEvent {
     var incident: IncidentID {
         switch self {
-        case .opened(let id, _, _), .joined(let id, _), .left(let id, _, _), .noted(let id, _, _),
+        case .opened(let id, _, _, _), .joined(let id, _), .left(let id, _, _), .noted(let id, _, _, _),
             .acknowledged(let id, _, _), .handedOver(let id, _, _), .escalated(let id, _, _),
             .announced(let id, _, _, _, _),
             .resolved(let id, _, _):
@@ -31,7 +33,7 @@ extension IncidentEvent {
     var author: OperatorName? {
         switch self {
         case .opened, .joined, .left, .escalated, .announced: nil
-        case .noted(_, _, let by): by
+        case .noted(_, _, let by, _): by
         case .acknowledged(_, let by, _), .handedOver(_, _, let by): by
         case .resolved(_, let by, _): by
         }
@@ -39,11 +41,11 @@ extension IncidentEvent {
 
     var summary: String {
         switch self {
-        case .opened(let id, _, let title): "incident \(id): \(title)"
+        case .opened(let id, _, let title, _): "incident \(id): \(title)"
         case .joined(let id, let application): "incident \(id) concerns \(application)"
         case .left(let id, let application, let reason): "incident \(id) is over for \(application): \(reason)"
-        case .noted(let id, let text, let by?): "note by \(by) on \(id): \(text)"
-        case .noted(let id, let text, nil): "incident \(id): \(text)"
+        case .noted(let id, let text, let by?, _): "note by \(by) on \(id): \(text)"
+        case .noted(let id, let text, nil, _): "incident \(id): \(text)"
         case .acknowledged(let id, let by, let channel):
             "incident \(id) acknowledged by \(by)" + (channel.map { " through \($0)" } ?? "")
         case .handedOver(let id, let person, let by): "incident \(id) handed over to \(person) by \(by)"

@@ -22,6 +22,8 @@ package struct MoveView: Hashable, Codable, Sendable {
     package var proposal: ProposalNumber?
     /// The execution that runs the steps before the fence; the proposal follows when it has succeeded.
     package var preparation: ExecutionID?
+    /// What does not deny the move, but speaks against it; `nil` if nothing does.
+    package var warnings: [String]?
 
     package init(
         application: ApplicationID,
@@ -59,12 +61,18 @@ package struct ReadinessView: Hashable, Codable, Sendable {
     /// One thing that would stop or spoil it.
     package struct Obstacle: Hashable, Codable, Sendable {
         package var reason: String
-        /// The command to run, or the change to make; `nil` where the reason says it.
-        package var remedy: String?
+        /// `fix` in one line; `nil` where the reason says what to do.
+        package private(set) var remedy: String?
+        /// `nil` also from controllers before this key.
+        package private(set) var fix: Remedy?
+        /// The DNS group that has to be adopted, if that is the obstacle.
+        package var unadopted: DNSGroupID?
 
-        package init(_ reason: String, remedy: String? = nil) {
+        package init(_ reason: String, remedy: Remedy? = nil, unadopted: DNSGroupID? = nil) {
             self.reason = reason
-            self.remedy = remedy
+            self.remedy = remedy?.text
+            fix = remedy
+            self.unadopted = unadopted
         }
 
         /// Both in one line.
@@ -164,16 +172,19 @@ package struct DivergenceView: Hashable, Codable, Sendable {
     }
 
     /// How it becomes a standby; free of figures that change.
-    package var advice: String {
-        if isManaged == true { return "replace the database in \(region) by a new replica of the active one" }
-        guard let database else { return "make the database in \(region) a standby of the active one" }
-        let place =
-            isAgentSilent == true ? "first bring back the host of \(agent); then there" : "on the host of \(agent)"
-        return "\(place): holdfast-agent database rejoin \(database) --config /etc/holdfast/agent.yaml"
+    package var remedy: Remedy {
+        if isManaged == true { return .manual("replace the database in \(region) by a new replica of the active one") }
+        guard let database else { return .manual("make the database in \(region) a standby of the active one") }
+        return .run(
+            "holdfast-agent database rejoin \(database) --config /etc/holdfast/agent.yaml",
+            onHostOf: agent,
+            explanation: isAgentSilent == true ? "first bring back the host of \(agent); then there" : nil,
+            effect: "to make it a standby; writes that only it has are kept"
+        )
     }
 
     /// Both in one line.
-    package var note: String { "\(summary); \(advice)" }
+    package var note: String { "\(summary); \(remedy.text)" }
 }
 
 /// What a scenario that moves nothing would do now.

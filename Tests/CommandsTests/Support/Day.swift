@@ -12,7 +12,7 @@ enum Day {
     private static func unready(_ name: ApplicationID, since: Timestamp?) -> ReadinessView {
         let obstacle = ReadinessView.Obstacle(
             "DNS is not adopted",
-            remedy: "holdfast dns adopt \(name) public --reason WHY"
+            remedy: .run("holdfast dns adopt \(name) public --reason WHY")
         )
         return ReadinessView(
             application: name,

@@ -80,11 +80,9 @@ final class Night: Sendable {
             case .incidents: OperatorAnswer(.done, "", body: .incidents(status.openIncidents))
             case .move(let order) where order.dryRun:
                 move.withLock {
-                    OperatorAnswer(
-                        $0.denials.isEmpty ? .done : .refused,
-                        "would move it; no hook deploy",
-                        body: .move($0)
-                    )
+                    var view = $0
+                    view.warnings = view.denials.isEmpty ? ["no hook deploy"] : nil
+                    return OperatorAnswer(view.denials.isEmpty ? .done : .refused, "would move it", body: .move(view))
                 }
             case _: OperatorAnswer(.done, "it is in the journal")
             }

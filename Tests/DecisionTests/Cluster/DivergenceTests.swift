@@ -45,9 +45,9 @@ import Testing
         #expect(divergence.region == "a" && divergence.database == "main" && divergence.loneBytes == 800)
         #expect(divergence.fork == LogPosition(bytes: 5000).description)
         #expect(divergence.end == LogPosition(bytes: 5800).description && divergence.activeTimeline == 2)
-        #expect(divergence.advice.contains("holdfast-agent database rejoin main"))
+        #expect(divergence.remedy.text.contains("holdfast-agent database rejoin main"))
         let incident = cluster.controller.cluster.incidents.values.first { $0.subject == .exposure("app") }
-        let notes = try #require(incident).timeline.filter { $0.text.contains(divergence.advice) }
+        let notes = try #require(incident).timeline.filter { $0.text.contains(divergence.remedy.text) }
         #expect(notes.count == 1, "said once: \(notes.map(\.text))")
 
         cluster.logs["a"] = [.received: 7000, .timeline: 2]

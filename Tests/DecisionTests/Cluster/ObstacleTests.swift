@@ -212,6 +212,21 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(120)) { cluster.pages.last?.severity == .resolved })
     }
 
+    /// The line about the first application ends with the whole line about the second.
+    @Test func pageForOneApplicationDoesNotSuppressAnother() {
+        let cluster = Cluster.healthy()
+        cluster.kill("b")
+        for name: ApplicationID in ["printshop", "shop"] {
+            var plan = Plan.example()
+            (plan.application, plan.fencing) = (name, .none)
+            cluster.apply(plan)
+            cluster.run(for: .seconds(600))
+            #expect(cluster.pages.last?.title.hasSuffix("\(name): a failover would not succeed now") == true)
+        }
+        #expect(cluster.pages.last?.details.contains { $0.hasPrefix("shop: ") } == true)
+        #expect(cluster.pages.last?.details.contains { $0.hasPrefix("printshop: ") } == false)
+    }
+
     // MARK: What stops a move
 
     @Test func aControllerThatWasAwayTellsThatItsLeasesEnded() {

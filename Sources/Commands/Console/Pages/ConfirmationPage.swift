@@ -5,7 +5,7 @@ import OperatorAPI
 struct ConfirmationPage {
     let order: ConsoleOrder
     /// Of a move.
-    let dryRun: DryRun?
+    let dryRun: MoveView?
     /// Of a drill.
     let changes: [String]
     /// Where to go back to, and what was written at an earlier try.
@@ -16,13 +16,13 @@ struct ConfirmationPage {
         var view = view
         view.here = view.places.own(fields["back"])
         let choices = order.choices(in: view.sight.status)
-        let act = dryRun.map { pinned($0.view) } ?? order
-        let seen = dryRun.map { SeenCost($0.view) } ?? (choices.isEmpty ? nil : SeenCost(choices.map(\.choice)))
+        let act = dryRun.map { pinned($0) } ?? order
+        let seen = dryRun.map { SeenCost($0) } ?? (choices.isEmpty ? nil : SeenCost(choices.map(\.choice)))
         let costs = choices.sorted { $0.choice.loss ?? .zero > $1.choice.loss ?? .zero }.map { "\($0): \($1.text)." }
         let lines = (occasion + costs + changes.map { "\($0.asSentence)." }).map { line -> HTML in
             #"<p class="lead strong">\#(text: line)</p>"#
         }
-        let form = view.form(act, seen: seen, fields: field, isDenied: dryRun?.view.denials.isEmpty == false)
+        let form = view.form(act, seen: seen, fields: field, isDenied: dryRun?.denials.isEmpty == false)
         // What holds for this case comes before the button, and what holds in general after it.
         let help: HTML = #"<p class="lead" id="help">\#(text: order.help)</p>"#
         let isUnexplained = lines.isEmpty && dryRun == nil
@@ -67,24 +67,24 @@ struct ConfirmationPage {
             """
     }
 
-    private func run(_ run: DryRun, _ view: Viewpoint) -> HTML {
-        let lines = MoveText.lines(run.view).map { line -> HTML in "<li>\(HTML(line))</li>" }
+    private func run(_ run: MoveView, _ view: Viewpoint) -> HTML {
+        let lines = MoveText.lines(run).map { line -> HTML in "<li>\(HTML(line))</li>" }
         let accepted =
             (order.move?.overrides.map(\.meaning) ?? [])
             + [order.move?.acceptedLoss.map { "up to \($0.text) of writes are lost, should the estimate still grow" }]
             .compactMap(\.self)
-        let warnings = (run.warnings + accepted.map { "You accept that \($0)." }).map { one -> HTML in
+        let warnings = ((run.warnings ?? []) + accepted.map { "You accept that \($0)." }).map { one -> HTML in
             #"<li class="wait strong">\#(text: one)</li>"#
         }
         // Nothing is to be accepted for a move that would stay denied.
-        let options = run.view.denials.map(Self.acceptance)
+        let options = run.denials.map(Self.acceptance)
         let ways = (options.contains(nil) ? [] : options).compactMap(\.self).unique.map { option -> HTML in
             let meaning = GateOverride(rawValue: String(option.drop { $0 != " " }.dropFirst()))?.meaning
             let words = "Look again, accepting that \(meaning ?? "these writes are lost")"
             return "<li>\(view.asking(words, "\(order.text) \(option)", isButton: false))</li>"
         }
         let verdict =
-            !run.view.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it can go" : "it can go, but read this"
+            !run.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it can go" : "it can go, but read this"
         return """
             <section class="answer" id="dry-run"><h2>Dry run: \(text: verdict)</h2>\
             <ul class="plain">\(each: lines + warnings + ways)</ul></section>

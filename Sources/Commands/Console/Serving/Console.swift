@@ -114,7 +114,7 @@ final class Console: Sendable {
             )
         case ("confirm", 1):
             let order = try ConsoleOrder(fields["order"] ?? "")
-            var dryRun: DryRun?
+            var dryRun: MoveView?
             if let move = order.move { dryRun = try await cluster.dryRun(move) }
             let changes = try await changes(by: order.command)
             page = ConfirmationPage(order: order, dryRun: dryRun, changes: changes, fields: fields, view: view).page

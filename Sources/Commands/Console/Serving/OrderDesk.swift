@@ -63,7 +63,7 @@ actor OrderDesk {
     }
 
     private func objection(to order: ConsoleOrder, seen: SeenCost) async throws(CommandFailure) -> String? {
-        if let move = order.move { return seen.objection(to: SeenCost(try await cluster.dryRun(move).view)) }
+        if let move = order.move { return seen.objection(to: SeenCost(try await cluster.dryRun(move))) }
         guard let status = try? await cluster.ask(.status) else {
             return "The controllers cannot tell now what it would cost"
         }
@@ -75,25 +75,18 @@ actor OrderDesk {
     private static let mostKept = 1000
 }
 
-/// What a move would do.
-struct DryRun: Sendable {
-    let view: MoveView
-    /// What does not deny it, but speaks against it.
-    let warnings: [String]
-}
-
 extension Cluster {
     /// One that is denied has its denials.
-    func dryRun(_ move: MoveOrder) async throws(CommandFailure) -> DryRun {
+    func dryRun(_ move: MoveOrder) async throws(CommandFailure) -> MoveView {
         var order = move
         order.dryRun = true
         do throws(CommandFailure) {
             let answer = try await send(.move(order))
             guard case .move(let view) = answer.body else { throw .otherVersion }
-            return DryRun(view: view, warnings: answer.message.split(separator: "; ").dropFirst().map(String.init))
+            return view
         } catch {
             guard case .move(let view) = error.view, !view.denials.isEmpty else { throw error }
-            return DryRun(view: view, warnings: [])
+            return view
         }
     }
 }

@@ -131,7 +131,7 @@ extension Briefer {
 
     /// What a move loses, in the words of its incident.
     func loss(of header: ExecutionHeader) -> String? {
-        header.incident.flatMap { cluster.incidents[$0]?.loss(ofMoving: application, to: header.target) }
+        header.incident.flatMap { cluster.incidents[$0]?.facts.loss(ofMoving: application, to: header.target) }
     }
 
     private var deedsOfRunbook: [Briefing.Deed] {

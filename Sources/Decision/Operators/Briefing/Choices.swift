@@ -96,17 +96,12 @@ extension Briefer {
 
     /// The first command that repairs something, or else the first that shows more.
     func remedy(among obstacles: [ReadinessView.Obstacle]) -> Briefing.Next? {
-        let remedies = obstacles.compactMap(\.remedy)
-        let repairs = remedies.compactMap { remedy -> Briefing.Next? in
-            guard let colon = remedy.firstRange(of: ": holdfast")?.lowerBound else {
-                return remedy.hasPrefix("holdfast ") && remedy.contains("--reason")
-                    ? Briefing.Next("to fix it", remedy) : nil
-            }
-            let keeps =
-                remedy.contains("database rejoin") ? ", to make it a standby; writes that only it has are kept" : ""
-            return Briefing.Next(remedy[..<colon] + keeps, String(remedy[colon...].dropFirst(2)))
+        let remedies = obstacles.compactMap(\.fix).filter { $0.command != nil }
+        guard let remedy = remedies.first(where: \.isRepair) ?? remedies.first, let command = remedy.command else {
+            return nil
         }
-        return repairs.first ?? remedies.first { $0.hasPrefix("holdfast ") }.map { Briefing.Next("to see why", $0) }
+        let purpose = [remedy.introduction, remedy.effect].compactMap(\.self).joined(separator: ", ")
+        return Briefing.Next(purpose.isEmpty ? (remedy.isRepair ? "to fix it" : "to see why") : purpose, command)
     }
 
     // MARK: Costs

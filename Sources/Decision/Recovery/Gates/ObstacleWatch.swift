@@ -25,6 +25,15 @@ private struct StandingObstacle {
     var isNew: Bool
 }
 
+/// One that has lasted long enough to page.
+private struct NewObstacle {
+    var application: ApplicationID
+    var summary: String
+
+    var fact: IncidentFact { .obstacle(application, summary: summary) }
+    var text: String { "\(application): \(summary)" }
+}
+
 // People are paged when a failover would not succeed: an obstacle is to be found by day, not by the failover.
 extension Recovery {
     /// Pages when healthy applications could not be failed over for a while.
@@ -82,14 +91,14 @@ extension Recovery {
     /// One page for all applications: they often have the same obstacle.
     private mutating func pageAboutObstacles() {
         let found = obstacleWatch.found
-        var news: [(application: ApplicationID, text: String)] = []
+        var news: [NewObstacle] = []
         for application in cluster.applicationsByPriority {
             let standing = found[application, default: []].filter {
                 !$0.isNew && now.instant - $0.since >= Self.patience
             }
-            news += standing.map { (application, "\(application): \($0.found.view.summary)") }
+            news += standing.map { NewObstacle(application: application, summary: $0.found.view.summary) }
         }
-        news.removeAll { cluster.hasTold($0.text, about: .obstacles) }
+        news.removeAll { cluster.hasReported($0.fact, about: .obstacles) }
         guard news.isEmpty else { return page(about: news) }
         // A new leader has to look at them first.
         guard let told = cluster.openIncident(about: .obstacles)?.applications,
@@ -98,15 +107,15 @@ extension Recovery {
         settle(.obstacles, "nothing is known that would stop one")
     }
 
-    private mutating func page(about news: [(application: ApplicationID, text: String)]) {
+    private mutating func page(about news: [NewObstacle]) {
         let what = "a failover would not succeed now"
         let id = cluster.openIncident(about: .obstacles)?.id ?? cluster.nextIncident
         if cluster.incidents[id] == nil {
-            record(.incident(.opened(id: id, subject: .obstacles, title: what)))
+            record(.incident(.opened(id, about: .obstacles, what)))
         }
         let applications = cluster.applicationsByPriority.filter { name in news.contains { $0.application == name } }
         for application in applications { record(.incident(.joined(id: id, application: application))) }
-        record(.incident(.noted(id: id, text: news.map(\.text).joined(separator: "; "), by: nil)))
+        record(.incident(.noted(id, news.map(\.text), facts: news.map(\.fact))))
         for channel in people.channels(for: applications) {
             let own = applications.filter {
                 people.pagers(of: $0).contains(channel)

@@ -158,7 +158,7 @@ extension Recovery {
         let target = (open ?? choices.first)?.target
         if let unfinished = unfinished(state) { return (target, [FoundObstacle(.unfinishedMove, unfinished)]) }
         if let open = cluster.openRecovery(of: state.plan.application), open.state.header.isMove {
-            let remedy = "holdfast executions show \(open.id)"
+            let remedy = Remedy.inspect("holdfast executions show \(open.id)")
             return (
                 target, [FoundObstacle(.gate(.otherExecution), .init("\(open.id) is not finished", remedy: remedy))]
             )
@@ -188,7 +188,10 @@ extension Recovery {
         return state.plan.dns.compactMap { cluster.openIncident(about: .dns($0.id, state.plan.application)) }
             .map { incident in
                 let reason = incident.headline + (incident.cause.map { ": \($0)" } ?? "")
-                return FoundObstacle(.shortfall, .init(reason, remedy: "holdfast incidents show \(incident.id)"))
+                return FoundObstacle(
+                    .shortfall,
+                    .init(reason, remedy: .inspect("holdfast incidents show \(incident.id)"))
+                )
             }
     }
 
@@ -207,11 +210,11 @@ extension Recovery {
             guard !alone.isEmpty else { return found(.init(denial.reason), in: regions) }
             return alone.flatMap { found($0.obstacle, in: regions) }
         case .targetHealth:
-            return found(.init(denial.reason, remedy: target.map { "holdfast explain \($0)" }), in: regions)
-        case .freeze: return found(.init(denial.reason, remedy: state.unfreezing(at: now.wall)))
+            return found(.init(denial.reason, remedy: target.map { .inspect("holdfast explain \($0)") }), in: regions)
+        case .freeze: return found(.init(denial.reason, remedy: .run(state.unfreezing(at: now.wall))))
         case .otherExecution:
             let open = cluster.openRecovery(of: state.plan.application)
-            return found(.init(denial.reason, remedy: open.map { "holdfast executions show \($0.id)" }))
+            return found(.init(denial.reason, remedy: open.map { .inspect("holdfast executions show \($0.id)") }))
         case .restored, .dataLoss, .plan, .mode, .coolDown, .simultaneousFailovers, .targetHealthier:
             return found(.init(denial.reason))
         }
@@ -220,7 +223,7 @@ extension Recovery {
     private func silentStore() -> [FoundObstacle] {
         guard let trouble = watch.undecided(at: now) else { return [] }
         let reason = "nothing can be decided: \(trouble.reason), since \(trouble.since)"
-        return [FoundObstacle(.store, .init(reason, remedy: "holdfast status"))]
+        return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast status")))]
     }
 
     /// A region that too few others can see is never judged failed, and then no failover begins by itself.
@@ -259,7 +262,7 @@ extension Recovery {
         let reasons = abstaining.map { "\($0.region): \($0.reason)" }.joined(separator: "; ")
         let reason =
             "only \(seeing) of \(votes.count) other regions can tell whether \(region) is up; needed: \(needed) (\(reasons))"
-        let obstacle = ReadinessView.Obstacle(reason, remedy: "holdfast explain \(region)")
+        let obstacle = ReadinessView.Obstacle(reason, remedy: .inspect("holdfast explain \(region)"))
         return [FoundObstacle(.votes, obstacle, regions: abstaining.map(\.region))]
     }
 
@@ -296,7 +299,7 @@ extension Recovery {
         let agents = hookAgents(for: state.plan.application).filter { $0.awaitedUntil.map { $0 > now.instant } ?? true }
         return scenario.hooks(neededIn: target).filter { hook in !agents.contains { $0.has(hook, in: target) != false }
         }.map {
-            .init("all agents in \(target) with the hook \($0) are gone", remedy: "holdfast agents")
+            .init("all agents in \(target) with the hook \($0) are gone", remedy: .inspect("holdfast agents"))
         }
     }
 
@@ -305,7 +308,7 @@ extension Recovery {
         guard let claim = watch.leases.keepers[state.plan.application]?.guardiansAhead.first else { return [] }
         let reason =
             "no leases are granted: agent \(claim.agent) knows epoch \(claim.epoch), the store has \(state.assignment.epoch)"
-        return [FoundObstacle(.store, .init(reason, remedy: "holdfast agents"))]
+        return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast agents")))]
     }
 
     /// What controllers could not do for the application; people are told of it separately.
@@ -329,20 +332,22 @@ extension Scenario {
 }
 
 extension DivergenceView {
-    var obstacle: ReadinessView.Obstacle { .init("the database in \(region) is not a standby", remedy: advice) }
+    var obstacle: ReadinessView.Obstacle { .init("the database in \(region) is not a standby", remedy: remedy) }
 }
 
 extension Recovery {
     /// What comes before everything else where a move ended too early: no server may take writes yet that others could follow.
     func unfinished(_ state: ApplicationState) -> ReadinessView.Obstacle? {
         cluster.unfinishedMove(of: state).map {
-            .init("the move to \($0.target) is not finished", remedy: state.finishingMove)
+            .init("the move to \($0.target) is not finished", remedy: state.finishingRemedy)
         }
     }
 }
 
 extension ApplicationState {
     var adoptionsToDo: [ReadinessView.Obstacle] {
-        commandsToAdopt.map { .init("no move can change DNS that is not adopted", remedy: $0) }
+        unadoptedDNS.map {
+            .init("no move can change DNS that is not adopted", remedy: .run(command(toAdopt: $0)), unadopted: $0)
+        }
     }
 }

@@ -36,7 +36,7 @@ struct Survivors {
             + (target.map { unheard(in: $0, needing: hooks) } ?? [])
     }
 
-    private func found(_ kind: FoundObstacle.Kind, _ reason: String, remedy: String? = nil, in regions: [RegionID] = [])
+    private func found(_ kind: FoundObstacle.Kind, _ reason: String, remedy: Remedy? = nil, in regions: [RegionID] = [])
         -> [FoundObstacle]
     {
         [FoundObstacle(kind, .init(reason, remedy: remedy), regions: regions)]
@@ -54,14 +54,14 @@ struct Survivors {
         return found(
             .controllers,
             reason + names,
-            remedy: "holdfast controllers",
+            remedy: .inspect("holdfast controllers"),
             in: offline.compactMap { board.places[$0]?.region }
         )
     }
 
     private var obstaclesInStore: [FoundObstacle] {
         let full = members.faults.filter(\.stopsWrites).flatMap {
-            found(.store, $0.summary, remedy: "holdfast controllers")
+            found(.store, $0.summary, remedy: .inspect("holdfast controllers"))
         }
         let left = members.quorumLeft(afterLosing: active)
         guard !members.all.isEmpty, left < members.majority else { return full }
@@ -70,7 +70,7 @@ struct Survivors {
         let reason =
             "\(left) of \(members.all.count) etcd members would be left without \(active); needed: \(members.majority)\(causes)"
         // Members that work but are badly placed cause no other page.
-        return full + found(faults.isEmpty ? .controllers : .store, reason, remedy: "holdfast controllers")
+        return full + found(faults.isEmpty ? .controllers : .store, reason, remedy: .inspect("holdfast controllers"))
     }
 
     // MARK: Votes
@@ -91,7 +91,9 @@ struct Survivors {
         return found(
             .controllers,
             "controller \(board.title(of: controller)) reaches no etcd member outside of \(active)",
-            remedy: "check that its etcd.endpoints has \(urls), and run holdfast-controller --check on its host"
+            remedy: .manual(
+                "check that its etcd.endpoints has \(urls), and run holdfast-controller --check on its host"
+            )
         )
     }
 
@@ -106,7 +108,7 @@ struct Survivors {
         return found(
             .votes,
             "controller \(board.title(of: controller)) hears too few agents of \(regions) to agree that \(active) has failed",
-            remedy: board.connecting(to: controller)
+            remedy: .manual(board.connecting(to: controller))
         )
     }
 
@@ -165,7 +167,7 @@ struct Survivors {
         return found(
             .votes,
             "agent \(agent.id)\(more) in \(agent.region) would get no lease: controller \(board.title(of: controller)) does not hear it",
-            remedy: board.connecting(to: controller)
+            remedy: .manual(board.connecting(to: controller))
         )
     }
 
@@ -185,7 +187,7 @@ struct Survivors {
             ? "too few agents of \(target)" : lostHook.map { "no agent in \(target) with the hook \($0)" }
         guard let lack else { return [] }
         let reason = "controller \(board.title(of: controller)) may have to lead the failover, and hears \(lack)"
-        return found(.votes, reason, remedy: board.connecting(to: controller), in: [target])
+        return found(.votes, reason, remedy: .manual(board.connecting(to: controller)), in: [target])
     }
 }
 
