@@ -22,6 +22,8 @@ package struct DatabaseDefinition: Sendable, Codable {
         case dsnVariable = "dsn_env"
     }
 
+    package var engine: DatabaseEngine { .postgres }
+
     package var place: Place { Place(file: dsnFile, variable: dsnVariable) }
 
     /// Whether agents can log in to it.

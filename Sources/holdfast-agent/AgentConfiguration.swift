@@ -106,7 +106,7 @@ extension AgentConfiguration {
             let databases = resources.databases ?? [:]
             for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
                 let key = "databases.\(name)"
-                try require(DatabaseAction.allCases.map { $0.hook(for: name) }, at: key)
+                try require(DatabaseAction.allCases.flatMap { $0.hooks(for: name) }, at: key)
                 if let application = database.server?.application, fencing.fences?[application] == nil {
                     let remedy = "name one of this file's fences, under whose lease the server takes writes"
                     throw PortError(.rejected, "\(key).server.application: \(application) has no fence; \(remedy)")

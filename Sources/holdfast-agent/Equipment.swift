@@ -71,7 +71,7 @@ struct Equipment {
             guard let application = database.server?.application, let fence = fences[application],
                 database.isPromoted(behind: fence, named: name, in: environment)
             else { continue }
-            promotions[application, default: []].insert(DatabaseAction.promote.hook(for: name))
+            promotions[application, default: []].insert(database.engine.hook(.promote, for: name))
         }
         return promotions
     }

@@ -34,7 +34,7 @@ package struct OwnHooks: Sendable {
         var hooks: [HookName: HookDefinition] = [:]
         for (name, database) in databases {
             for action in database.actions {
-                hooks[action.hook(for: name)] = hook("database", action.rawValue, name.rawValue)
+                hooks[database.engine.hook(action, for: name)] = hook("database", action.rawValue, name.rawValue)
             }
         }
         for name in backups.keys {
@@ -73,7 +73,11 @@ package struct OwnHooks: Sendable {
         var defects: [HookName: String] = [:]
         for (name, database) in databases {
             for action in database.actions {
-                defects[action.hook(for: name)] = database.defect(of: name, for: action, in: environment)
+                defects[database.engine.hook(action, for: name)] = database.defect(
+                    of: name,
+                    for: action,
+                    in: environment
+                )
             }
             let more = await database.liveDefects(of: name, in: environment)
             defects.merge(more) { first, _ in first }
@@ -113,18 +117,18 @@ extension DatabaseDefinition {
         if let rds {
             let client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
             if let defect = await OwnHooks.defect(of: client, named: name) {
-                return Dictionary(uniqueKeysWithValues: actions.map { ($0.hook(for: name), defect) })
+                return Dictionary(uniqueKeysWithValues: actions.map { (engine.hook($0, for: name), defect) })
             }
         }
         var defects = await serverDefects(of: name, in: environment)
         if let client = sourceClient, let defect = await OwnHooks.defect(of: client, named: name) {
-            defects[DatabaseAction.rejoin.hook(for: name)] = defect
+            defects[engine.hook(.rejoin, for: name)] = defect
         }
         if rds != nil, hasPlace, let text = try? place.connectionString(of: name, in: environment) {
-            defects[DatabaseAction.fence.hook(for: name)] = await RDSFence.defect(at: text)
+            defects[engine.hook(.fence, for: name)] = await RDSFence.defect(at: text)
         }
         if rds == nil, await lacksRightToPromote(of: name, in: environment) {
-            defects[DatabaseAction.promote.hook(for: name)] = ReplicationState.Standby.missingRight
+            defects[engine.hook(.promote, for: name)] = ReplicationState.Standby.missingRight
         }
         return defects
     }
@@ -137,7 +141,9 @@ extension DatabaseDefinition {
         let trouble = mistake == nil ? await server.troubleWithSource(of: name, at: text, in: environment) : nil
         guard let (defect, concerned) = mistake.map({ ($0, [.fence, .unfence, .rejoin, .follow]) }) ?? trouble?.defect
         else { return [:] }
-        return Dictionary(uniqueKeysWithValues: actions.filter(concerned.contains).map { ($0.hook(for: name), defect) })
+        return Dictionary(
+            uniqueKeysWithValues: actions.filter(concerned.contains).map { (engine.hook($0, for: name), defect) }
+        )
     }
 
     fileprivate func lacksRightToPromote(of name: DatabaseName, in environment: [String: String]) async -> Bool {

@@ -69,7 +69,7 @@ struct Procedures {
     private var wayHome: [Document.Block] {
         guard moves, let home = plan.home else { return [] }
         let promotions = plan.scenarios.filter(\.movesRegion).flatMap(\.runbook).filter {
-            $0.action.agentStep == .postgres(.promote)
+            $0.action.databaseAction == .promote
         }
         let rejoins = promotions.compactMap { $0.action.with["database"]?.scalarText }.unique.map {
             database -> Document.Prose in

@@ -23,11 +23,11 @@ struct StepWords {
         let place = "in \(text("region"))"
         return switch step.action.uses.kind {
         case .agent(.hook): "Runs the script \(text("hook")) \(place)."
-        case .agent(.postgres(.promote)):
+        case .agent(.database(_, .promote)):
             "Lets the database \(text("database")) \(place) take the writes\(step.action.with["at_least"] == nil ? "" : ", once it has all earlier ones")."
-        case .agent(.postgres(.fence)): "Ends all writes to the database \(text("database")) \(place)."
-        case .agent(.postgres(.unfence)): "Lets the database \(text("database")) \(place) take writes again."
-        case .agent(.postgres(.rejoin)), .agent(.postgres(.follow)):
+        case .agent(.database(_, .fence)): "Ends all writes to the database \(text("database")) \(place)."
+        case .agent(.database(_, .unfence)): "Lets the database \(text("database")) \(place) take writes again."
+        case .agent(.database(_, .rejoin)), .agent(.database(_, .follow)):
             "Makes the database \(text("database")) \(place) a standby of the new primary."
         case .agent(.backupTest): "Restores the backups \(text("backup")) on a scratch server \(place), and tests them."
         case .agent(.parameterSet): "Sets \(text("parameter")) \(place) to \(text("value"))."
@@ -101,7 +101,7 @@ struct StepWords {
             return items.compactMap(\.scalarText).flatMap { [option, filled($0)] }
         }
         return switch kind {
-        case .postgres(let action): ["database", action.rawValue, name] + options("at_least")
+        case .database(_, let action): ["database", action.rawValue, name] + options("at_least")
         case .backupTest: ["backup", "test", name] + each("queries", as: "--query")
         case .parameterSet: ["parameter", "set", name, text("value", of: step) ?? ""]
         case .service(let action):

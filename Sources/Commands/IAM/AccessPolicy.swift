@@ -164,11 +164,12 @@ extension AccessPolicy {
         let places =
             [rds.own.instance, kept].map { arn(rds.shared.region, $0) }
             + (rds.own.source.map { [arn($0.region, $0.instance)] } ?? [])
-        if steps.contains(.postgres(.promote)) {
+        let roles = steps.compactMap(\.databaseAction)
+        if roles.contains(.promote) {
             allow("rds", ["PromoteReadReplica", "ModifyDBInstance", "AddTagsToResource"], on: places)
         }
         // After a promotion, people may have the old instance rejoin by hand.
-        guard steps.contains(.postgres(.rejoin)) || steps.contains(.postgres(.promote)) && rds.own.source != nil else {
+        guard roles.contains(.rejoin) || roles.contains(.promote) && rds.own.source != nil else {
             return
         }
         let actions = ["StopDBInstance", "ModifyDBInstance", "AddTagsToResource", "RebootDBInstance"]

@@ -460,7 +460,7 @@ extension ExecutionState {
     /// The hook that fences a server which another one of its region replaces, if the step does that.
     func hookThatFencesForSuccessor(_ step: StepID) -> HookName? {
         guard header.source == header.target, let action = progress(of: step)?.step.action,
-            action.agentStep == .postgres(.fence)
+            action.databaseAction == .fence
         else { return nil }
         return action.hook
     }

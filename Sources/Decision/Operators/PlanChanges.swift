@@ -45,8 +45,8 @@ extension Plan {
         let actions = (failovers.isEmpty ? scenarios.filter(\.movesRegion) : failovers).flatMap(\.runbook).map(\.action)
         let steps = actions.compactMap { action -> String? in
             let database = action.with["database"]?.scalarText ?? ""
-            if action.agentStep == .postgres(.promote) { return "promotes the database \(database)" }
-            if action.agentStep == .postgres(.fence) { return "fences the database \(database)" }
+            if action.databaseAction == .promote { return "promotes the database \(database)" }
+            if action.databaseAction == .fence { return "fences the database \(database)" }
             if action.controllerStep == .dnsFailover { return "changes DNS" }
             return action.hook.map { "runs \($0)" }
         }

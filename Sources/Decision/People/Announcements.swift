@@ -159,5 +159,5 @@ extension ExecutionState {
 
 extension Step {
     /// It brings back a standby, which may take hours.
-    fileprivate var isOnlyForStandby: Bool { [.postgres(.rejoin), .postgres(.follow)].contains(action.agentStep) }
+    fileprivate var isOnlyForStandby: Bool { [.rejoin, .follow].contains(action.databaseAction) }
 }

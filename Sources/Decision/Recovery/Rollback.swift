@@ -98,9 +98,12 @@ extension Recovery {
             let move = cluster.presentMove(of: state)?.state, move.header.source == region, !move.hasDoneEveryStep,
             wasActivated(before: move.header)
         else { return false }
-        let rejoin = DatabaseAction.rejoin.hook(for: DatabaseName(database))
+        let rejoin = DatabaseAction.rejoin.hooks(for: DatabaseName(database))
         let isStandby = samples(of: database, in: region, state).contains { $0.figure(.received) != nil }
-        return !isStandby && !move.steps.contains { $0.step.action.hook == rejoin && move.hasSucceeded($0.step.id) }
+        return !isStandby
+            && !move.steps.contains {
+                $0.step.action.hook.map(rejoin.contains) == true && move.hasSucceeded($0.step.id)
+            }
     }
 
     private func hasPrimaryToFollow(_ state: ApplicationState) -> Bool {
@@ -162,7 +165,7 @@ extension ExecutionState {
     /// may have promoted it by hand.
     fileprivate func mayHaveLetWritesIn(before lastWrite: Timestamp) -> Bool {
         if let endedAt, endedAt < lastWrite { return true }
-        let promotions = steps.filter { $0.step.action.agentStep == .postgres(.promote) }
+        let promotions = steps.filter { $0.step.action.databaseAction == .promote }
         return promotions.isEmpty || promotions.contains { $0.attempt > 0 || $0.isDone }
     }
 }
@@ -172,11 +175,11 @@ extension Scenario {
     /// - Returns: the scenario whose promotions accept an old primary, and its steps on the source's databases, which do not run.
     func rollingBack(from source: RegionID, at now: Timestamp) -> (scenario: Scenario, passedOver: [PreparedStep]) {
         let (graph, atSource) = (StepGraph(runbook), runbook.filter { $0.action.isCarriedOut(inSource: source) })
-        let omitted = atSource.filter { if case .postgres? = $0.action.agentStep { true } else { false } }.map(\.id)
+        let omitted = atSource.filter { $0.action.databaseAction != nil }.map(\.id)
         var scenario = self
         scenario.runbook = runbook.map { step in
             var step = step
-            if step.action.agentStep == .postgres(.promote) { step.action.with[Step.rollback] = .flag(true) }
+            if step.action.databaseAction == .promote { step.action.with[Step.rollback] = .flag(true) }
             if atSource.contains(where: { $0.id == step.id }) { step.onFailure = .continue }
             // An omitted step is done from the start, so it no longer keeps the others in order.
             let inherited = graph.upstream(of: step.needs.filter(omitted.contains))
@@ -195,7 +198,7 @@ extension Step {
 
 extension ExecutionHeader {
     var isRollback: Bool {
-        runbook.contains { $0.action.agentStep == .postgres(.promote) && $0.action.with[Step.rollback] != nil }
+        runbook.contains { $0.action.databaseAction == .promote && $0.action.with[Step.rollback] != nil }
     }
 }
 

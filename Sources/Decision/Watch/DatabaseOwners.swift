@@ -12,7 +12,7 @@ extension Watch {
     func hooks(of agent: AgentView, for plan: Plan) -> [HookName]? {
         guard let hello = agent.hello else { return nil }
         let foreign = hello.databases.filter { isNamesake($0, on: agent, of: plan) }
-            .flatMap { database in DatabaseAction.allCases.map { $0.hook(for: database.name) } }
+            .flatMap { database in DatabaseAction.allCases.flatMap { $0.hooks(for: database.name) } }
         return foreign.isEmpty ? hello.hooks : hello.hooks.filter { !foreign.contains($0) }
     }
 
@@ -63,7 +63,7 @@ extension Plan {
     fileprivate func hasSteps(on database: DatabaseName) -> Bool {
         scenarios.contains { scenario in
             scenario.runbook.contains { step in
-                guard case .postgres = step.action.agentStep else { return false }
+                guard step.action.databaseAction != nil else { return false }
                 return step.action.with["database"]?.scalarText == database.rawValue
             }
         }

@@ -186,18 +186,19 @@ extension Watch {
             let others = Dictionary(grouping: primaries) { $0.0.region }.filter { $0.key != state.assignment.region }
             return others.sorted { $0.key < $1.key }.compactMap { _, seen in
                 // Several agents may look at one server; people are sent to the host that can repair it.
-                let rejoin = database.map { DatabaseAction.rejoin.hook(for: DatabaseName($0)) }
-                let own = seen.first { agent, _ in rejoin.map { agent.hello?.hooks.contains($0) == true } ?? false }
-                let promotion = database.map { DatabaseAction.promote.hook(for: DatabaseName($0)) }
+                func can(_ action: DatabaseAction, _ agent: AgentView) -> Bool {
+                    database.map { agent.hello?.hooks.contains(action, for: $0) == true } ?? false
+                }
+                let own = seen.first { agent, _ in can(.rejoin, agent) }
                 let region = seen.first?.0.region
                 // The agent that could repair it may be away with its host.
                 let absent = agents.first { agent in
                     agent.region == region && agent.isExpected(at: now) && !agent.isHeard(within: silence, at: now)
-                        && rejoin.map { agent.hello?.hooks.contains($0) != false } ?? false
+                        && database != nil && (agent.hello == nil || can(.rejoin, agent))
                 }
                 let isManaged =
                     own == nil && absent == nil
-                    && seen.contains { agent, _ in promotion.map { agent.hello?.hooks.contains($0) == true } ?? false }
+                    && seen.contains { agent, _ in can(.promote, agent) }
                 return (own ?? seen.first).flatMap { agent, log in
                     DivergenceView(
                         of: log,

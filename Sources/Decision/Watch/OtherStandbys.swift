@@ -81,7 +81,7 @@ private struct Comparison {
             .max { ($0.newest?.at ?? .boot) < ($1.newest?.at ?? .boot) }
         // A controller that has started since the source was lost cannot know.
         let writer = agents.compactMap { $0.replication.writers[gauge] }.max { $0.seenAt < $1.seenAt }
-        isSynchronous = writer?.isSynchronous ?? (check.uses.kind == .postgresReplication)
+        isSynchronous = writer?.isSynchronous ?? (check.uses.kind?.readsReplication == true)
     }
 
     /// The lead of the server that these agents report; `nil` if it has none.

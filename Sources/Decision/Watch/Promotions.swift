@@ -26,7 +26,7 @@ extension [Step] {
     fileprivate var firstPromotions: [Step] {
         let graph = StepGraph(self)
         return filter { step in
-            guard step.action.agentStep == .postgres(.promote) else { return false }
+            guard step.action.databaseAction == .promote else { return false }
             let before = graph.upstream(of: step.id)
             return !contains { before.contains($0.id) && $0.mayUseTarget }
         }
@@ -40,7 +40,7 @@ extension Step {
         case .hook?, .service?:
             let place = action.with["region"]?.scalarText.flatMap { try? Template($0) }
             return place?.onlyPath != .region(.source)
-        case .postgres?, .backupTest?, .parameterSet?, nil: return false
+        case .database?, .backupTest?, .parameterSet?, nil: return false
         }
     }
 }

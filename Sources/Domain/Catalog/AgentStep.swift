@@ -1,20 +1,21 @@
 /// A step that an agent carries out. It has a hook for each thing in its own file, and for each action on it.
 package enum AgentStep: Hashable, Sendable, CaseIterable {
     case hook
-    /// What is done to a database of the agent's host.
-    case postgres(DatabaseAction)
+    /// Code outside the catalogue matches on the action alone (``Action/databaseAction``), so that every engine meets the same gates.
+    case database(DatabaseEngine, DatabaseAction)
     case backupTest
     case parameterSet
     case service(ServiceAction)
 
     package static let allCases: [AgentStep] =
-        [.hook] + DatabaseAction.allCases.map { .postgres($0) } + [.backupTest, .parameterSet]
+        [.hook] + DatabaseEngine.allCases.flatMap { engine in DatabaseAction.allCases.map { .database(engine, $0) } }
+        + [.backupTest, .parameterSet]
         + ServiceAction.allCases.map { .service($0) }
 
     package var name: String {
         switch self {
         case .hook: "hook"
-        case .postgres(let action): action.name
+        case .database(let engine, let action): engine.name(of: action)
         case .backupTest: BackupName.test
         case .parameterSet: ParameterName.set
         case .service(let action): action.rawValue
@@ -24,18 +25,20 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     package var entry: CatalogEntry {
         switch self {
         case .hook: Self.hookEntry
-        case .postgres(let action): action.entry
+        case .database(let engine, let action): action.entry(on: engine)
         case .backupTest: Self.backupTestEntry
         case .parameterSet: Self.parameterSetEntry
         case .service(let action): action.entry
         }
     }
 
+    package var databaseAction: DatabaseAction? { if case .database(_, let action) = self { action } else { nil } }
+
     /// What it acts on; the parameter that names it is called the same.
     package var subject: AgentNoun {
         switch self {
         case .hook: .hook
-        case .postgres: .database
+        case .database: .database
         case .backupTest: .backup
         case .parameterSet: .parameter
         case .service: .service
@@ -46,7 +49,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     package func isForEachAgent(_ parameters: Parameters) -> Bool {
         switch self {
         case .hook, .service: parameters["everywhere"] == .flag(true)
-        case .postgres, .backupTest: false
+        case .database, .backupTest: false
         // Each host may have a file of its own.
         case .parameterSet: true
         }
@@ -57,7 +60,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         guard let name = parameters[subject.rawValue]?.scalarText else { return nil }
         return switch self {
         case .hook: HookName(name)
-        case .postgres(let action): action.hook(for: DatabaseName(name))
+        case .database(let engine, let action): engine.hook(action, for: DatabaseName(name))
         case .backupTest: BackupName(name).testHook
         case .parameterSet: ParameterName(name).setHook
         case .service(let action): action.hook(for: ServiceName(name))
@@ -70,7 +73,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         case .hook:
             guard case .table(let own)? = parameters["parameters"] else { return [:] }
             return own.mapValues { $0.scalarText ?? "" }
-        case .postgres:
+        case .database:
             return parameters.filter { $0.key != "region" && $0.key != "database" }.mapValues { $0.scalarText ?? "" }
         case .service:
             let own = parameters.filter { !["region", "service", "everywhere", ServiceAction.paths].contains($0.key) }
@@ -104,7 +107,7 @@ package enum AgentNoun: String, Hashable, Sendable {
         let prefixes =
             switch self {
             case .hook: [""]
-            case .database: [DatabaseAction.promote.hook(for: "").rawValue]
+            case .database: DatabaseAction.promote.hooks(for: "").map(\.rawValue)
             case .backup: [BackupName("").testHook.rawValue]
             case .parameter: [ParameterName("").setHook.rawValue]
             case .service: ServiceAction.allCases.map { $0.hook(for: "").rawValue }
@@ -122,7 +125,9 @@ extension HookName {
 
     /// Whether no hook of the file may have such a name. Services came later, and a hook that is named like one of theirs goes before it.
     package var isReserved: Bool {
-        [DatabaseAction.prefix, BackupName.prefix, ParameterName.prefix].contains { rawValue.hasPrefix($0) }
+        (DatabaseEngine.allCases.map(\.prefix) + [BackupName.prefix, ParameterName.prefix]).contains {
+            rawValue.hasPrefix($0)
+        }
     }
 }
 
@@ -175,84 +180,4 @@ extension AgentStep {
         // The same value again changes nothing.
         isSafeToRepeat: true
     )
-}
-
-extension DatabaseAction {
-    fileprivate var entry: CatalogEntry {
-        switch self {
-        case .promote: Self.promoteEntry
-        case .fence: Self.fenceEntry
-        case .unfence: Self.unfenceEntry
-        case .rejoin: Self.rejoinEntry
-        case .follow: Self.followEntry
-        }
-    }
-
-    private static let promoteEntry = entry(
-        "Promotes a PostgreSQL standby, and tests that it takes writes.",
-        .optional("at_least", .text, "a log position (LSN) of its source that it must reach first"),
-        timeout: .seconds(300)
-    )
-    private static let fenceEntry = entry(
-        "Stops all writes to a PostgreSQL server at once; after a restart it is read-only too.",
-        .optional("stop", .flag, "true: leave the server stopped"),
-        timeout: .seconds(60)
-    )
-    private static let unfenceEntry = entry(
-        "Lets a fenced PostgreSQL server take writes again.",
-        timeout: .seconds(300)
-    )
-    private static let rejoinEntry = entry(
-        "Makes a PostgreSQL server that was replaced a standby of its successor.",
-        // All of the data may have to be copied.
-        timeout: .seconds(24 * 3600)
-    )
-    private static let followEntry = entry(
-        "Makes a PostgreSQL standby follow the server that takes writes now.",
-        timeout: .seconds(300)
-    )
-
-    private static func entry(
-        _ meaning: String,
-        _ own: ParameterDescription...,
-        timeout: Duration
-    ) -> CatalogEntry {
-        CatalogEntry(
-            meaning: meaning,
-            parameters: [
-                .required("region", .region, "where the server is"),
-                .required("database", .agents(.database), "its name in agent.yaml"),
-            ] + own,
-            outputs: .namedByStep,
-            actsOutside: true,
-            isFenced: true,
-            defaultTimeout: timeout,
-            needsFence: true,
-            // The next try may go to another agent, and act on another server.
-            isSafeToRepeat: false
-        )
-    }
-}
-
-/// The actions of a host's agents on a database that their own file names: each is one of their hooks.
-package enum DatabaseAction: String, Hashable, Sendable, CaseIterable {
-    /// A standby becomes a server that takes writes.
-    case promote
-    /// A server stops taking writes, also when it is started again.
-    case fence
-    /// A server that was fenced takes writes again.
-    case unfence
-    /// A server that has lost its place becomes a standby of the one that has taken it.
-    case rejoin
-    /// A standby continues from the server that takes writes now.
-    case follow
-
-    /// Its name in the steps of a runbook.
-    package var name: String { Self.prefix + rawValue }
-
-    /// The name of the hook that does it.
-    package func hook(for database: DatabaseName) -> HookName { HookName("\(name).\(database)") }
-
-    /// How the names of these hooks begin, and no others.
-    package static let prefix = "postgres."
 }

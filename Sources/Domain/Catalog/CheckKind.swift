@@ -55,6 +55,9 @@ package enum CheckKind: String, Kind {
     /// Whether it looks at a database of the agent's own host.
     package var looksAtDatabase: Bool { traits.subject == .database }
 
+    /// Whether it reads the replication state of such a database, on whichever engine.
+    package var readsReplication: Bool { looksAtDatabase && measure == .replicationLag }
+
     /// Whether it asks a service of AWS, which does not show whether customers reach a region.
     package var asksAWS: Bool {
         switch self {
@@ -72,7 +75,7 @@ package enum CheckKind: String, Kind {
     /// checks.
     package var ownersStep: AgentStep? {
         switch traits.subject {
-        case .database: .postgres(.promote)
+        case .database: .database(.postgres, .promote)
         case .backup: .backupTest
         case .service: .service(self == .cloudFormation ? .compare : .manifest)
         case .parameter: .parameterSet

@@ -63,6 +63,9 @@ extension Action {
     /// The step of an agent that it is, if it is one.
     package var agentStep: AgentStep? { if case .agent(let step)? = uses.kind { step } else { nil } }
 
+    /// What it does to a database, on whichever engine.
+    package var databaseAction: DatabaseAction? { agentStep?.databaseAction }
+
     /// The step of a controller that it is, if it is one.
     package var controllerStep: ControllerStep? { if case .controller(let step)? = uses.kind { step } else { nil } }
 }

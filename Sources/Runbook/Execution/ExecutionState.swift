@@ -204,7 +204,7 @@ extension ExecutionState {
             guard let progress = progress(of: prepared.step), hasSucceeded(prepared.step),
                 progress.compensation.stage == .waiting
             else { return false }
-            return progress.step.action.agentStep == .postgres(action)
+            return progress.step.action.databaseAction == action
                 && runbook.contains { $0.id == prepared.step && $0.action == progress.step.action }
         }
         guard preparedSteps.contains(where: { isDone(.promote, by: $0) }) else { return nil }

@@ -41,8 +41,8 @@ extension [HookAgent] {
     func agent(for action: Action, only: AgentID? = nil) -> HookAgent? {
         let able = filter { $0.awaitedUntil == nil && $0.canRun(action) == true && (only == nil || $0.id == only) }
         guard let database = action.with["database"]?.scalarText else { return able.first }
-        let guarding = DatabaseAction.fence.hook(for: DatabaseName(database))
-        return able.first { $0.hooks?.contains(guarding) == true } ?? able.first
+        let guarding = DatabaseAction.fence.hooks(for: DatabaseName(database))
+        return able.first { $0.hooks.map { guarding.contains(where: $0.contains) } == true } ?? able.first
     }
 
     /// Until when an agent that can carry the action out may be about to return; `nil` if there is none.

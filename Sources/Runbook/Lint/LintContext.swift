@@ -65,6 +65,7 @@ struct LintRunbook: Sendable {
     let graph: StepGraph
     let steps: [(step: Step, path: PlanPath)]
     private let byKind: [StepKind?: [(step: Step, path: PlanPath)]]
+    private let byRole: [DatabaseAction?: [(step: Step, path: PlanPath)]]
     private let byName: [StepID: Step]
 
     init(_ scenario: Scenario) {
@@ -74,12 +75,15 @@ struct LintRunbook: Sendable {
         graph = StepGraph(scenario.runbook)
         steps = scenario.runbook.enumerated().map { ($1, path["runbook"][$0]) }
         byKind = Dictionary(grouping: steps, by: \.step.action.uses.kind)
+        byRole = Dictionary(grouping: steps, by: \.step.action.databaseAction)
         byName = Dictionary(scenario.runbook.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
     }
 
     func steps(_ kind: StepKind) -> [(step: Step, path: PlanPath)] { byKind[kind] ?? [] }
 
     func steps(_ kind: AgentStep) -> [(step: Step, path: PlanPath)] { steps(.agent(kind)) }
+
+    func steps(_ role: DatabaseAction) -> [(step: Step, path: PlanPath)] { byRole[role] ?? [] }
 
     func steps(_ kind: ControllerStep) -> [(step: Step, path: PlanPath)] { steps(.controller(kind)) }
 

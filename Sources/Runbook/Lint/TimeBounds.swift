@@ -134,7 +134,7 @@ extension Step {
 
     /// It may have to copy all data, and interrupts no one.
     fileprivate var makesStandby: Bool {
-        action.agentStep == .postgres(.rejoin) || action.agentStep == .postgres(.follow)
+        action.databaseAction == .rejoin || action.databaseAction == .follow
     }
 
     var asksPeople: Bool { action.uses.kind == .approval }

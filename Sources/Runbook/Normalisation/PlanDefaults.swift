@@ -47,8 +47,7 @@ extension Scenario {
 
 extension Action {
     fileprivate var isNothingToClients: Bool {
-        let kinds: [StepKind?] = [.agent(.postgres(.rejoin)), .agent(.postgres(.follow)), .controller(.notify)]
-        return kinds.contains(uses.kind)
+        [.rejoin, .follow].contains(databaseAction) || controllerStep == .notify
     }
 }
 

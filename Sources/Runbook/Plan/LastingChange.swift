@@ -43,12 +43,12 @@ extension Scenario {
                 what: "\(step.id) sets \(name)",
                 undoing: "to undo that: holdfast-agent parameter set \(name) VALUE"
             )
-        case .postgres(.promote):
+        case .database(_, .promote):
             return LastingChange(
                 what: "\(step.id) lets \(name) take the writes",
                 undoing: "that is final: the old server can only rejoin"
             )
-        case .service, .postgres, .hook, .backupTest, nil: return nil
+        case .service, .database, .hook, .backupTest, nil: return nil
         }
     }
 }
@@ -72,7 +72,7 @@ extension Plan {
             what: "it moves \(application) to another region, and customers cannot write meanwhile",
             undoing: "after \((drill.stay ?? Drill.usualStay).text) it moves back in the same way"
         )
-        let rejoins = scenario.runbook.filter { $0.action.agentStep == .postgres(.rejoin) }.map { step in
+        let rejoins = scenario.runbook.filter { $0.action.databaseAction == .rejoin }.map { step in
             LastingChange(
                 what: "\(step.id) makes the old database a standby",
                 undoing: "on RDS that is a new replica: delete the stopped old instance afterwards"

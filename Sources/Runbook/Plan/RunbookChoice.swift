@@ -32,7 +32,7 @@ extension Plan {
 
 extension Scenario {
     /// The steps by which it makes databases take writes.
-    var promotions: [Step] { runbook.filter { $0.action.agentStep == .postgres(.promote) } }
+    var promotions: [Step] { runbook.filter { $0.action.databaseAction == .promote } }
 
     /// Whether each database that it promotes first gets everything that its source wrote.
     package var waitsForLastWrite: Bool {

@@ -14,7 +14,10 @@ extension Plan {
         func step(_ action: DatabaseAction, in region: Parameter, needs: [StepID] = []) -> Step {
             let action = (
                 id: action.rawValue,
-                value: Action(uses: Use(action.name), with: ["region": region, "database": "main"])
+                value: Action(
+                    uses: Use(DatabaseEngine.postgres.name(of: action)),
+                    with: ["region": region, "database": "main"]
+                )
             )
             return Step(id: StepID(action.id), action: action.value, needs: needs, timeout: .seconds(300))
         }
@@ -45,7 +48,7 @@ extension Cluster {
     static func withPostgres(_ plan: Plan = .postgres(), isSynchronous: Bool = false) -> Cluster {
         let cluster = Cluster()
         for region in plan.regions {
-            let own = region.role == .witness ? [] : DatabaseAction.allCases.map { $0.hook(for: "main") }
+            let own = region.role == .witness ? [] : DatabaseAction.allCases.flatMap { $0.hooks(for: "main") }
             cluster.addAgent(AgentID("\(region.id)1"), in: region.id, hooks: own)
             cluster.addAgent(AgentID("\(region.id)2"), in: region.id)
             if region.role != .witness { cluster.serving.insert(region.id) }

@@ -95,7 +95,7 @@ import Testing
     /// A pooler that has connected to the standby would go on refusing writes after the promotion.
     @Test func theTargetOpensOnlyAfterItsPromotion() throws {
         let cluster = Cluster.withPostgres()
-        let (agent, hook) = (try #require(cluster.agents["b1"]), DatabaseAction.promote.hook(for: "main"))
+        let (agent, hook) = (try #require(cluster.agents["b1"]), DatabaseEngine.postgres.hook(.promote, for: "main"))
         cluster.tell(agent, .promotionsChanged(["app": [hook]]))
         agent.openHook = .running
         cluster.kill("a")

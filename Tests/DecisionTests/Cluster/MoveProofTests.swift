@@ -39,7 +39,7 @@ import Testing
         let promotion = Action(uses: "postgres.promote", with: ["region": "{{target}}", "database": "main"])
         plan.scenarios[0].runbook[0].needs = ["promote"]
         plan.scenarios[0].runbook.insert(Step(id: "promote", action: promotion), at: 0)
-        let hook = DatabaseAction.promote.hook(for: "main")
+        let hook = DatabaseEngine.postgres.hook(.promote, for: "main")
         let cluster = Cluster.healthy(plan, more: ["b1": [hook]])
         cluster.introduce("b1") { $0.hooks = [hook] }
         cluster.agents["b2"]?.hookEnding = .failed(exitCode: 2, summary: "no file")

@@ -55,7 +55,7 @@ import Testing
     /// It would fence a database that is gone, and then leave customers without one.
     @Test func aPlannedMoveAwayFromALostRegionIsRefusedAndNamesTheFailover() throws {
         let plan = Plan.example(mode: .approval).switchingOver(by: "postgres.fence")
-        let cluster = Cluster.healthy(plan, more: ["a1": [DatabaseAction.fence.hook(for: "main")]])
+        let cluster = Cluster.healthy(plan, more: ["a1": [DatabaseEngine.postgres.hook(.fence, for: "main")]])
         func order(_ kind: MoveOrder.Kind) -> OperatorAnswer? {
             cluster.ask(.move(MoveOrder(kind: kind, application: "app", target: "b", reason: "test", dryRun: true)))
         }

@@ -18,7 +18,7 @@ import Testing
 
     /// After a restore all agents ask for their checks at once, and those that come first must not get the checks of others.
     @Test func checksWaitForTheAgentThatHasTheDatabase() throws {
-        let hook = DatabaseAction.promote.hook(for: "main")
+        let hook = DatabaseEngine.postgres.hook(.promote, for: "main")
         let cluster = Cluster.healthy(.withDatabase(), more: ["a2": [hook], "b2": [hook]])
         let owner = try #require(cluster.agents["b2"]).hello
         cluster.kill(agent: "b2")

@@ -11,7 +11,7 @@ import Testing
             let parameters: Parameters = ["region": "{{source}}", "database": .text(database)]
             return Step(
                 id: StepID(action.rawValue),
-                action: Action(uses: Use(action.name), with: parameters),
+                action: Action(uses: Use(DatabaseEngine.postgres.name(of: action)), with: parameters),
                 needs: needs
             )
         }

@@ -124,7 +124,7 @@ import Testing
 
     /// One agent of a region reports on its database. If none does, people are paged.
     @Test func aCheckOfADatabaseConcernsOnlyAgentsThatHaveIt() throws {
-        let hook = DatabaseAction.promote.hook(for: "main")
+        let hook = DatabaseEngine.postgres.hook(.promote, for: "main")
         let cluster = Cluster.healthy(.withDatabase(), more: ["a2": [hook], "b2": [hook]])
         cluster.run(for: .seconds(120))
         #expect(Self.pages(cluster, .page, "cannot be run") == 0)

@@ -6,13 +6,13 @@ import Testing
 struct HookAgentTests {
     /// On other hosts agents name the database too, only to look at it.
     @Test func guardianOfTheServerPromotesIt() {
-        let promote = DatabaseAction.promote.hook(for: "main")
+        let promote = DatabaseEngine.postgres.hook(.promote, for: "main")
         let agents = [
             HookAgent(id: "west-1", region: "west", hooks: [promote], ledger: nil),
             HookAgent(
                 id: "west-2",
                 region: "west",
-                hooks: [promote, DatabaseAction.fence.hook(for: "main")],
+                hooks: [promote, DatabaseEngine.postgres.hook(.fence, for: "main")],
                 ledger: nil
             ),
             HookAgent(id: "west-3", region: "west", hooks: ["redeploy"], ledger: nil),

@@ -148,8 +148,8 @@ extension Briefer {
             return "the rest runs, though the application did not answer as it should"
         }
         return switch step.action.agentStep {
-        case .postgres(.promote): "the database takes no writes unless you have promoted it yourself"
-        case .postgres(.fence):
+        case .database(_, .promote): "the database takes no writes unless you have promoted it yourself"
+        case .database(_, .fence):
             "writes that the new database has not received are lost, also those that the old one takes from now on"
         case _: "the rest runs without what \(step.id) does"
         }

@@ -151,8 +151,8 @@ extension Recovery {
 
     /// By the agents that can fence the database, which are on its host; by all of the region where none can.
     private func isHostUp(of database: String, in region: RegionID, _ state: ApplicationState) -> Bool {
-        let (agents, fence) = (watch.agents.all(in: [region]), DatabaseAction.fence.hook(for: DatabaseName(database)))
-        let own = agents.filter { $0.hello?.hooks.contains(fence) == true }
+        let agents = watch.agents.all(in: [region])
+        let own = agents.filter { $0.hello?.hooks.contains(.fence, for: database) == true }
         return (own.isEmpty ? agents : own).contains {
             $0.isConnected && $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
         }
@@ -190,7 +190,7 @@ extension Plan {
     /// The databases that its runbooks make take writes.
     var promotedDatabases: [String] {
         let actions = scenarios.filter(\.movesRegion).flatMap(\.runbook).map(\.action)
-        let promotions = actions.filter { $0.agentStep == .postgres(.promote) }
+        let promotions = actions.filter { $0.databaseAction == .promote }
         return Set(promotions.compactMap { $0.with["database"]?.scalarText }).sorted()
     }
 }
@@ -198,7 +198,7 @@ extension Plan {
 extension Scenario {
     /// The databases whose writes it ends by a step.
     var fencedDatabases: [String] {
-        let fences = runbook.map(\.action).filter { $0.agentStep == .postgres(.fence) }
+        let fences = runbook.map(\.action).filter { $0.databaseAction == .fence }
         return Set(fences.compactMap { $0.with["database"]?.scalarText }).sorted()
     }
 }

@@ -71,8 +71,8 @@ struct DrillRule: LintRule {
     /// Steps that interrupt a database.
     private func obstacles(to runbook: LintRunbook) -> [String] {
         runbook.steps.compactMap { step, _ in
-            guard case .postgres(let action)? = step.action.agentStep else { return nil }
-            return "its step \(step.id) runs \(action.name) on a server in use; use another scenario"
+            guard step.action.databaseAction != nil else { return nil }
+            return "its step \(step.id) runs \(step.action.uses) on a server in use; use another scenario"
         }
     }
 

@@ -141,9 +141,7 @@ extension CheckDefinition {
                 return nil
             }
             return CheckedPlace(host: host, port: port)
-        case .dns, .hook, .postgres, .postgresReplication, .backup, .cloudWatchAlarm, .cloudWatchMetric,
-            .cloudWatchLogs, .cloudFront, .manifest, .bucket, .parameter, .cloudFormation, .steering, nil:
-            return nil
+        case _: return nil
         }
     }
 }

@@ -134,14 +134,14 @@ extension AgentStep {
     /// The settings that the agent's file must have for this step.
     fileprivate var detailsOfSubject: String {
         switch self {
-        case .postgres(.fence), .postgres(.unfence): ", with its server"
-        case .postgres(.rejoin): ", with its server and source_dsn_file, or its rds.source"
-        case .postgres(.follow): ", with its server and source_dsn_file"
+        case .database(_, .fence), .database(_, .unfence): ", with its server"
+        case .database(_, .rejoin): ", with its server and source_dsn_file, or its rds.source"
+        case .database(_, .follow): ", with its server and source_dsn_file"
         case .service(.rollback): ", with the alias of its Lambda function"
         case .service(.invalidate), .service(.moveAlias): ", as a distribution of CloudFront"
         case .service(.restore), .service(.manifest): ", as a bucket of S3"
         case .service(.compare): ", as a stack of CloudFormation"
-        case .hook, .postgres(.promote), .backupTest, .parameterSet, .service(.restart): ""
+        case .hook, .database(_, .promote), .backupTest, .parameterSet, .service(.restart): ""
         }
     }
 }

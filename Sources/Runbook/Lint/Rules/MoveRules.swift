@@ -171,7 +171,7 @@ extension LintContext {
 
     /// Whether the plan has a database that only a hook can make take writes.
     fileprivate func mayPromoteByHook(in runbook: LintRunbook) -> Bool {
-        runbook.steps(.postgres(.promote)).isEmpty && !plan.gauges(of: .replicationLag).isEmpty
+        runbook.steps(.promote).isEmpty && !plan.gauges(of: .replicationLag).isEmpty
     }
 }
 
@@ -187,7 +187,7 @@ extension Step {
         case .agent(.parameterSet): isInTarget
         case .approval, .agent(.backupTest): true
         // A look at the target, or a message, is about what has been done by then.
-        case .controller, .agent(.postgres), .agent(.service), .activate, nil: false
+        case .controller, .agent(.database), .agent(.service), .activate, nil: false
         }
     }
 

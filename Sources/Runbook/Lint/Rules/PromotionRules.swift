@@ -22,7 +22,7 @@ struct PromotionRule: LintRule {
 
     /// Databases that agents know, and that would stay standbys after the move.
     private func unpromoted(by runbook: LintRunbook, _ context: LintContext) -> [Finding] {
-        let promoted = runbook.steps(.postgres(.promote)).compactMap { $0.step.action.with.text("database") }
+        let promoted = runbook.steps(.promote).compactMap { $0.step.action.with.text("database") }
         let mayBePromoted = !runbook.steps(.hook).isEmpty
         return context.plan.regions.filter { $0.role == .standby }.flatMap { region in
             context.databasesToPromote(in: region.id).filter { !promoted.contains($0.rawValue) }.map { name in
@@ -43,8 +43,8 @@ struct PromotionRule: LintRule {
 
     /// Where agents do not say what they have.
     private func missing(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
-        guard !context.knowsDatabases, runbook.steps(.postgres(.promote)).isEmpty, runbook.steps(.hook).isEmpty,
-            context.plan.checks.contains(where: { $0.uses.kind == .postgresReplication })
+        guard !context.knowsDatabases, runbook.steps(.promote).isEmpty, runbook.steps(.hook).isEmpty,
+            context.plan.checks.contains(where: { $0.uses.kind?.readsReplication == true })
         else { return [] }
         let message = "nothing promotes the target's standby; add a postgres.promote step, or a hook that promotes it"
         return [Finding(.warning, .notPromoted, at: runbook.path["runbook"], message)]
@@ -52,8 +52,8 @@ struct PromotionRule: LintRule {
 
     /// A parameter may still have the value that another runbook set when a server in the target was replaced.
     private func silent(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
-        guard !runbook.steps(.postgres(.promote)).isEmpty else { return [] }
-        let replacing = context.runbooks.filter { !$0.scenario.movesRegion && !$0.steps(.postgres(.promote)).isEmpty }
+        guard !runbook.steps(.promote).isEmpty else { return [] }
+        let replacing = context.runbooks.filter { !$0.scenario.movesRegion && !$0.steps(.promote).isEmpty }
         return Set(replacing.flatMap(\.parameters)).subtracting(runbook.parameters).sorted().map { name in
             let message = """
                 the application in the target may still use a server that was replaced there earlier; add a parameter.set \
@@ -64,7 +64,7 @@ struct PromotionRule: LintRule {
     }
 
     private func late(in runbook: LintRunbook) -> [Finding] {
-        let promotions = runbook.steps(.postgres(.promote)).map(\.step.id)
+        let promotions = runbook.steps(.promote).map(\.step.id)
         guard let first = promotions.first else { return [] }
         return runbook.steps(.dnsFailover).compactMap { step, path in
             guard runbook.graph.upstream(of: step.id).isDisjoint(with: promotions) else { return nil }
@@ -94,7 +94,7 @@ extension LintRunbook {
 
     /// The steps that end a server's writes for certain; where there is no fence, a hook may do it.
     fileprivate var ends: Set<StepID> {
-        let fences = steps(.postgres(.fence))
+        let fences = steps(.fence)
         let ending = (fences.isEmpty ? steps(.hook) : fences).map(\.step)
         return Set(ending.filter { $0.onFailure != .continue && $0.condition == nil }.map(\.id))
     }
@@ -112,7 +112,7 @@ struct FenceRule: LintRule {
     private func loss(byPlannedMovesIn context: LintContext) -> [Finding] {
         let moving = context.runbooks.filter { $0.scenario.movesRegion }
         guard let runbook = moving.first(where: { $0.scenario.id == "switchover" }) ?? moving.first,
-            let promotion = runbook.steps(.postgres(.promote)).first?.step.id,
+            let promotion = runbook.steps(.promote).first?.step.id,
             runbook.graph.upstream(of: promotion).isDisjoint(with: runbook.ends)
         else { return [] }
         let remedy =
@@ -123,7 +123,7 @@ struct FenceRule: LintRule {
 
     private func unfenced(in runbook: LintRunbook) -> [Finding] {
         guard !runbook.scenario.movesRegion else { return [] }
-        return runbook.steps(.postgres(.promote)).compactMap { step, path in
+        return runbook.steps(.promote).compactMap { step, path in
             guard runbook.graph.upstream(of: step.id).isDisjoint(with: runbook.ends) else { return nil }
             let message = """
                 the server that it replaces may go on taking writes, under the same lease; add a postgres.fence step for \
@@ -134,8 +134,8 @@ struct FenceRule: LintRule {
     }
 
     private func misplaced(in runbook: LintRunbook) -> [Finding] {
-        let promoted = runbook.steps(.postgres(.promote)).map(\.step.action.server)
-        return runbook.steps(.postgres(.fence)).compactMap { step, path in
+        let promoted = runbook.steps(.promote).map(\.step.action.server)
+        return runbook.steps(.fence).compactMap { step, path in
             let isTarget = runbook.scenario.movesRegion && step.action.with.path("region") == .region(.target)
             guard isTarget || promoted.contains(step.action.server) else { return nil }
             let message = "this fences the server that must take writes; fence the one that it replaces"
@@ -145,8 +145,8 @@ struct FenceRule: LintRule {
 
     /// A fenced server tells where its log ends, and goes on sending it. Where the fence may fail, there may be none.
     private func hasty(in runbook: LintRunbook) -> [Finding] {
-        let fences = runbook.steps(.postgres(.fence)).map(\.step).filter { $0.onFailure != .continue }.map(\.id)
-        return runbook.steps(.postgres(.promote)).compactMap { step, path in
+        let fences = runbook.steps(.fence).map(\.step).filter { $0.onFailure != .continue }.map(\.id)
+        return runbook.steps(.promote).compactMap { step, path in
             let upstream = runbook.graph.upstream(of: step.id)
             guard step.action.with["at_least"] == nil, let fence = fences.first(where: upstream.contains) else {
                 return nil
@@ -172,7 +172,7 @@ struct RejoinRule: LintRule {
     }
 
     private func target(of runbook: LintRunbook) -> [Finding] {
-        runbook.steps(.postgres(.rejoin)).compactMap { step, path in
+        runbook.steps(.rejoin).compactMap { step, path in
             guard step.action.with.path("region") == .region(.target) else { return nil }
             let message = "the target's server takes writes and must not rejoin; write region: \"{{source}}\""
             return Finding(.error, .rejoinsTarget, at: path["with"]["region"], message)
@@ -180,7 +180,7 @@ struct RejoinRule: LintRule {
     }
 
     private func waiting(in runbook: LintRunbook) -> [Finding] {
-        let rejoins = Set(runbook.steps(.postgres(.rejoin)).map(\.step.id))
+        let rejoins = Set(runbook.steps(.rejoin).map(\.step.id))
         return runbook.steps(.dnsFailover).compactMap { step, path in
             guard !runbook.graph.upstream(of: step.id).isDisjoint(with: rejoins) else { return nil }
             let message = "clients wait for the rejoin, which may copy all data of a server; run the rejoin last"

@@ -11,7 +11,7 @@ extension FindingCode {
 struct VerificationRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap { runbook in
-            let moves = (runbook.steps(.hook) + runbook.steps(.postgres(.promote)) + runbook.steps(.dnsFailover))
+            let moves = (runbook.steps(.hook) + runbook.steps(.promote) + runbook.steps(.dnsFailover))
                 .map(\.step.id)
             let afterMove = runbook.graph.downstream(of: moves)
             return runbook.steps(.httpVerify).flatMap { step, path in

@@ -1,0 +1,96 @@
+/// What a step does to a database that an agent's file names: its role in a runbook, whatever the engine.
+package enum DatabaseAction: String, Hashable, Sendable, CaseIterable {
+    /// A standby becomes the primary.
+    case promote
+    /// A server stops taking writes, also after a restart.
+    case fence
+    /// A fenced server takes writes again.
+    case unfence
+    /// An old primary becomes a standby of its successor.
+    case rejoin
+    /// A standby follows the current primary.
+    case follow
+
+    /// The hooks that do it to a database of this name, one for each engine.
+    package func hooks(for database: DatabaseName) -> [HookName] {
+        DatabaseEngine.allCases.map { $0.hook(self, for: database) }
+    }
+}
+
+/// The database software, which is the first word of a step: `postgres.promote`.
+package enum DatabaseEngine: String, Hashable, Sendable, CaseIterable {
+    case postgres
+
+    /// How the names of its steps and hooks begin, and no others.
+    package var prefix: String { "\(rawValue)." }
+
+    /// The step's name in a runbook.
+    package func name(of action: DatabaseAction) -> String { prefix + action.rawValue }
+
+    package func hook(_ action: DatabaseAction, for database: DatabaseName) -> HookName {
+        HookName("\(name(of: action)).\(database)")
+    }
+
+    fileprivate var product: String {
+        switch self {
+        case .postgres: "PostgreSQL"
+        }
+    }
+}
+
+extension [HookName] {
+    /// Whether an agent with these hooks can do it to the database.
+    package func contains(_ action: DatabaseAction, for database: String) -> Bool {
+        action.hooks(for: DatabaseName(database)).contains(where: contains)
+    }
+}
+
+extension DatabaseAction {
+    func entry(on engine: DatabaseEngine) -> CatalogEntry {
+        let product: String = engine.product
+        return switch self {
+        case .promote:
+            Self.entry(
+                "Promotes a \(product) standby, and tests that it takes writes.",
+                .optional("at_least", .text, "a log position (LSN) of its source that it must reach first"),
+                timeout: .seconds(300)
+            )
+        case .fence:
+            Self.entry(
+                "Stops all writes to a \(product) server at once; after a restart it is read-only too.",
+                .optional("stop", .flag, "true: leave the server stopped"),
+                timeout: .seconds(60)
+            )
+        case .unfence: Self.entry("Lets a fenced \(product) server take writes again.", timeout: .seconds(300))
+        case .rejoin:
+            // All of the data may have to be copied.
+            Self.entry(
+                "Makes a \(product) server that was replaced a standby of its successor.",
+                timeout: .seconds(24 * 3600)
+            )
+        case .follow:
+            Self.entry("Makes a \(product) standby follow the server that takes writes now.", timeout: .seconds(300))
+        }
+    }
+
+    private static func entry(
+        _ meaning: String,
+        _ own: ParameterDescription...,
+        timeout: Duration
+    ) -> CatalogEntry {
+        CatalogEntry(
+            meaning: meaning,
+            parameters: [
+                .required("region", .region, "where the server is"),
+                .required("database", .agents(.database), "its name in agent.yaml"),
+            ] + own,
+            outputs: .namedByStep,
+            actsOutside: true,
+            isFenced: true,
+            defaultTimeout: timeout,
+            needsFence: true,
+            // The next try may go to another agent, and act on another server.
+            isSafeToRepeat: false
+        )
+    }
+}
