@@ -13,14 +13,228 @@ let grdb = Target.Dependency.product(name: "GRDB", package: "GRDB.swift")
 let signals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 let arguments = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
 
-// The simulator and the tests compute in these for minutes: they are optimised in debug builds too.
-let optimized: [SwiftSetting] = [.unsafeFlags(["-O"], .when(configuration: .debug))]
+// deploy/launch.sh sets this, so that one `swift build` makes the three programs and nothing else.
+let isProgramsOnly = Context.environment["HOLDFAST_PROGRAMS_ONLY"] != nil
+
+// The simulator and the tests compute in these for minutes. Optimising them takes minutes too, which the programs alone do not repay.
+let optimized: [SwiftSetting] = isProgramsOnly ? [] : [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
 // An agent is on every host. Modules without heavy computation are optimised for size.
 let small: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 let smallProgram: [LinkerSetting] = [
     .unsafeFlags(["-Xlinker", "--no-export-dynamic", "-Xlinker", "--icf=safe"], .when(configuration: .release))
 ]
+
+/// A target is named after its folder, `Sources/LAYER/NAME`.
+func library(_ path: String, _ imports: [Target.Dependency], _ settings: [SwiftSetting] = [], exclude: [String] = []) -> Target {
+    let name = String(path.drop { $0 != "/" }.dropFirst())
+    return .target(name: name, dependencies: imports, path: "Sources/\(path)", exclude: exclude, swiftSettings: settings)
+}
+
+func program(_ name: String, _ imports: [Target.Dependency], _ settings: [SwiftSetting] = [], linking: [LinkerSetting] = []) -> Target {
+    .executableTarget(name: name, dependencies: imports, path: "Sources/Programs/\(name)", swiftSettings: settings, linkerSettings: smallProgram + linking)
+}
+
+func suite(_ name: String, _ imports: [Target.Dependency], exclude: [String] = []) -> Target {
+    .testTarget(name: name, dependencies: imports, exclude: exclude)
+}
+
+// Values in, values out: no clock, no socket, no Foundation.
+let core: [Target] = [
+    library("Core/Domain", [], optimized),
+    // The commands of operators and their answers, for the CLI, the console and the HTTP API.
+    library("Core/OperatorAPI", []),
+    // The plan language, its lint, and executions.
+    library("Core/Runbook", []),
+    // What an agent decides.
+    library("Core/AgentCore", [], optimized),
+    // What a controller decides.
+    library("Core/Decision", [], optimized),
+    // The outside world as small protocols.
+    library("Core/Ports", []),
+    // Has room for the commit, which `deploy/package` fills in.
+    library("Core/CVersion", []),
+]
+
+// The operating system and standard protocols.
+let platform: [Target] = [
+    .systemLibrary(name: "CLinux", path: "Sources/Platform/CLinux"),
+    // The clock, service manager, files and processes of the machine.
+    library("Platform/Host", [], small),
+    .systemLibrary(name: "COpenSSL", path: "Sources/Platform/COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
+    library("Platform/Cryptography", []),
+    library("Platform/TLS", []),
+    // Queries and updates name servers, and resolves host names as the system does.
+    library("Platform/DNS", [], small),
+    library("Platform/HTTP", [], small),
+    library("Platform/AWS", [], small),
+    .systemLibrary(name: "CNFTables", path: "Sources/Platform/CNFTables", pkgConfig: "libnftnl", providers: [.apt(["libnftnl-dev"])]),
+    // The kernel's packet filter, over netlink.
+    library("Platform/NFTables", [], small),
+    // Keeps the threads of a program at its own priority.
+    library("Platform/CPriority", []),
+    // Logging, signals and start-up of the daemons.
+    library("Platform/Program", [], small),
+]
+
+// Files that operators write, and data that Holdfast stores.
+let formats: [Target] = [
+    // libyaml itself, because its Swift packages bring all of Foundation into the agent.
+    .systemLibrary(name: "CLibYAML", path: "Sources/Formats/CLibYAML", providers: [.apt(["libyaml-dev"])]),
+    // YAML with the position of every node, for error messages.
+    library("Formats/YAML", [], small),
+    library("Formats/PlanFile", []),
+    library("Formats/ConfigurationFile", [], small),
+    // The databases, backups and services of agent.yaml, which `holdfast plan iam` reads too.
+    library("Formats/AgentFile", [], small),
+    // What an agent keeps on its disk.
+    library("Formats/AgentState", [], small),
+    library("Formats/JournalFormat", []),
+]
+
+// Line-delimited JSON over TLS.
+let transport: [Target] = [
+    library("Transport/AgentProtocol", []),
+    library("Transport/LineTransport", []),
+]
+
+// What agents do to databases, backups and services.
+let drivers: [Target] = [
+    .systemLibrary(name: "CLibPQ", path: "Sources/Drivers/CLibPQ", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
+    library("Drivers/PostgreSQL", [], small),
+    library("Drivers/CloudServices", [], small),
+    library("Drivers/Databases", [], small),
+]
+
+// The agent: one actor that knows only ports, and the adapters behind them.
+let node: [Target] = [
+    library("Node/Agent", [], small),
+    library("Node/StatusEndpoint", [], small),
+    library("Node/Fences", [], small),
+    library("Node/Hooks", [], small),
+    library("Node/Checks", [], small),
+    // `holdfast-agent --check`.
+    library("Node/Preflight", [], small),
+]
+
+// The controller: one actor that knows only ports, and the adapters behind them.
+let control: [Target] = [
+    library("Control/Controller", []),
+    library("Control/StoreSQLite", []),
+    library("Control/StoreEtcd", []),
+    // Reads the `with:` of a DNS provider or a channel, and the key files that it names.
+    library("Control/ProviderSettings", []),
+    library("Control/DNSProviders", []),
+    library("Control/Notifiers", []),
+    library("Control/OnCallCalendars", []),
+    // Serves metrics, and the links in pages.
+    library("Control/Endpoints", []),
+]
+
+// The `holdfast` command.
+let operatorTools: [Target] = [
+    // The console's style sheet and script, which the compiler embeds.
+    library("Operator/CPages", [], exclude: ["Pages"]),
+    library("Operator/Commands", []),
+]
+
+// The only place where adapters meet the actors.
+let programs: [Target] = [
+    // FoundationEssentials comes before Foundation, which has some of the same functions and would be linked whole for one of them.
+    program("holdfast-agent", [], small, linking: [.linkedLibrary("FoundationEssentials")]),
+    program("holdfast-controller", []),
+    program("holdfast", []),
+]
+
+let testing: [Target] = [
+    library("Testing/InMemoryPorts", []),
+    // The real actors on virtual time, with injected faults.
+    library("Testing/Simulation", []),
+    program("holdfast-simulate", []),
+        // What tests of several targets need.
+        .target(
+            name: "TestSupport",
+            dependencies: ["DNS", "Domain", "Ports", nio],
+            path: "Tests/TestSupport",
+            exclude: [
+                "aws.py", "aws_edge.py", "aws_front.py", "aws_models.py", "aws_rds.py", "aws_rights.py", "aws_s3.py",
+                "aws_steering.py", "aws_strict.py",
+            ]
+        ),
+
+        suite("DomainTests", ["Domain"]),
+        suite("HostTests", ["Domain", "Host"]),
+        suite("RunbookTests", ["TestSupport", "Domain", "Runbook", "OperatorAPI"],
+            exclude: ["Execution/Scenarios", "Execution/stages.txt"]
+        ),
+        suite("SimulationTests", ["TestSupport", "Domain", "Simulation"],
+            exclude: ["Scenarios", "fingerprints.txt"]
+        ),
+        suite("DecisionTests", ["TestSupport", "Domain", "Runbook", "Decision", "OperatorAPI"],
+            exclude: ["Cluster/Briefings", "Cluster/metrics.txt", "Cluster/six-hours.txt"]
+        ),
+        suite("ControllerTests", [
+                "TestSupport", "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", "OperatorAPI",
+                logging,
+            ]
+        ),
+        suite("ConfigurationFileTests", ["TestSupport", "Domain", "Ports", "Cryptography", "ConfigurationFile"]
+        ),
+        suite("PlanFileTests", ["TestSupport", "Domain", "Runbook", "Ports", "PlanFile"]),
+        suite("AgentProtocolTests", ["TestSupport", "Domain", "AgentProtocol"],
+            exclude: ["Golden"]
+        ),
+        suite("CryptographyTests", ["TestSupport", "COpenSSL", "Domain", "Cryptography"]),
+        suite("TLSTests", ["TestSupport", "COpenSSL", "Cryptography", "Domain", "TLS", nio, nioPosix, nioEmbedded]
+        ),
+        suite("LineTransportTests", [
+                "TestSupport",
+                "DNS", "Domain", "Ports", "AgentProtocol", "Cryptography", "TLS", "LineTransport", nio, nioPosix,
+                nioEmbedded,
+                logging,
+            ],
+            exclude: ["python_agent.py"]
+        ),
+        suite("HTTPTests", ["Domain", "Ports", "AgentAdapters", "HTTP", "TestSupport", "Host", nio, nioPosix]
+        ),
+        suite("StoreTests", [
+                "TestSupport", "Domain", "Ports", "Cryptography", "TLS", "HTTP", "JournalFormat", "StoreSQLite",
+                "StoreEtcd", "InMemoryPorts", "Host", grdb, logging,
+            ],
+            exclude: ["Released"]
+        ),
+        suite("AWSTests", ["Domain", "Host", "Cryptography", "HTTP", "AWS", "TestSupport"]
+        ),
+        // Apart from other tests of agents: starting servers holds up the threads that those are timed on.
+        suite("PostgreSQLTests", [
+                "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "Host", "PostgreSQL", "AgentAdapters",
+                "AgentFile", "AgentMemory", "Databases", "CLinux", logging,
+            ]
+        ),
+        suite("NodeTests", [
+                "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", "AgentFile",
+                "AgentMemory", "CloudServices", "Databases", "NFTables", "PostgreSQL", "CLinux", nio, nioPosix, logging,
+            ],
+            exclude: ["Memory/Released"]
+        ),
+        // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
+        suite("AgentProgramTests", ["TestSupport", "Domain", "Ports", "Host", "AgentMemory", "Databases"],
+            exclude: ["supervisor.py", "writer.py"]
+        ),
+        suite("ProvidersTests", [
+                "Domain", "Decision", "Ports", "InMemoryPorts", "Cryptography", "DNS", "Providers", "TLS",
+                "AWS", "HTTP", "Host", "AgentAdapters", "TestSupport", nio, nioPosix, nioHTTP1, logging,
+            ],
+            exclude: ["smtp.py"]
+        ),
+        suite("CommandsTests", [
+                "TestSupport", "Domain", "Ports", "PlanFile", "Commands", "Cryptography", "Host", "OperatorAPI",
+            ],
+            exclude: ["Golden"]
+        ),
+]
+
+let product: [Target] = [core, platform, formats, transport, drivers, node, control, operatorTools, programs].flatMap { $0 }
 
 let package = Package(
     name: "holdfast",
@@ -40,287 +254,6 @@ let package = Package(
         .package(url: "https://github.com/groue/GRDB.swift", exact: "7.10.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", exact: "2.13.0"),
     ],
-    targets: [
-        // Pure: values in, values out. No clock, no socket, no Foundation.
-        .target(name: "Domain", swiftSettings: optimized),
-        // What operators ask and get, on every way in.
-        .target(name: "OperatorAPI", dependencies: ["Domain"]),
-        .target(name: "Runbook", dependencies: ["Domain", "OperatorAPI"]),
-        .target(name: "Decision", dependencies: ["Domain", "Runbook", "OperatorAPI"], swiftSettings: optimized),
-
-        // Ports: the outside as small protocols.
-        .target(name: "Ports", dependencies: ["CVersion", "Domain"]),
-
-        // Which Holdfast a program is. The C target has room for the commit, which `deploy/package` fills in.
-        .target(name: "CVersion"),
-
-        // YAML with the place of every part, and why a text is none. libyaml itself, because its Swift packages bring all of Foundation into
-        // the agent's program.
-        .systemLibrary(name: "CLibYAML", providers: [.apt(["libyaml-dev"])]),
-        .target(name: "YAML", dependencies: ["CLibYAML", "Domain", "Ports"], swiftSettings: small),
-
-        // The YAML files that configure programs.
-        .target(
-            name: "ConfigurationFile",
-            dependencies: ["Domain", "Ports", "Cryptography", "TLS", "YAML"],
-            swiftSettings: small
-        ),
-
-        // Keeps the threads of a program at its own priority.
-        .target(name: "CPriority"),
-
-        // Programs: the only place where adapters meet shells.
-        .target(
-            name: "Program",
-            dependencies: ["CPriority", "Domain", "Ports", "Host", "TLS", arguments, logging, signals],
-            swiftSettings: small
-        ),
-        .executableTarget(
-            name: "holdfast-agent",
-            dependencies: [
-                "Domain", "Ports", "Agent", "AgentAdapters", "ConfigurationFile", "Program", "LineTransport",
-                "PostgreSQL", "TLS", "Host", "CLinux", "AgentFile", "AgentMemory", "CloudServices", "Databases",
-                arguments, logging,
-            ],
-            swiftSettings: small,
-            linkerSettings: smallProgram + [
-                // Before Foundation itself, which has some of the same functions and would be linked whole for one of them.
-                .linkedLibrary("FoundationEssentials")
-            ]
-        ),
-        .executableTarget(
-            name: "holdfast-controller",
-            dependencies: [
-                "Domain", "Decision", "Ports", "Controller", "ConfigurationFile", "Program", "PlanFile",
-                "LineTransport", "TLS", "StoreSQLite", "StoreEtcd", "Providers", "HTTP", "Host", "JournalFormat",
-                "Cryptography",
-                arguments, logging,
-            ],
-            linkerSettings: smallProgram
-        ),
-        .executableTarget(
-            name: "holdfast",
-            dependencies: [
-                "Domain", "Ports", "Commands", "LineTransport", "TLS", "Host", "StoreSQLite", "StoreEtcd",
-                "JournalFormat", "ConfigurationFile", "HTTP", "CPriority", nio, signals,
-            ],
-            linkerSettings: smallProgram
-        ),
-
-        // The outside in memory, for tests and the simulator.
-        .target(name: "InMemoryPorts", dependencies: ["Domain", "Ports"]),
-
-        // Shells: one actor each. They know ports, never adapters.
-        .target(name: "Controller", dependencies: ["Domain", "Runbook", "Decision", "Ports", "OperatorAPI", logging]),
-        .target(name: "Agent", dependencies: ["Domain", "Decision", "Ports", logging], swiftSettings: small),
-
-        // Proof: the shells on virtual time, in a world that breaks.
-        .target(
-            name: "Simulation",
-            dependencies: [
-                "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", "Agent", "OperatorAPI", deque,
-                heap, logging,
-            ]
-        ),
-        .executableTarget(name: "holdfast-simulate", dependencies: ["Domain", "Simulation", "Ports", arguments]),
-
-        // The operator's command line.
-        .target(
-            name: "Commands",
-            dependencies: [
-                "Domain", "Runbook", "PlanFile", "Ports", "Cryptography", "YAML", "OperatorAPI", "AgentFile",
-                "ConfigurationFile", "CPages", arguments,
-            ]
-        ),
-        // The console's style sheet and script, which the compiler puts into the program.
-        .target(name: "CPages", exclude: ["Pages"]),
-
-        // File and wire.
-        .target(name: "PlanFile", dependencies: ["Domain", "Runbook", "Ports", "YAML"]),
-        .target(name: "AgentProtocol", dependencies: ["Domain", protobuf]),
-
-        // Adapters.
-        .systemLibrary(name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
-        .target(name: "Cryptography", dependencies: ["COpenSSL", "Domain"]),
-        .target(name: "TLS", dependencies: ["COpenSSL", "Cryptography", "Domain", nio]),
-        .target(
-            name: "LineTransport",
-            dependencies: ["Domain", "Ports", "AgentProtocol", "Cryptography", "DNS", "TLS", nio, nioPosix, logging]
-        ),
-        // Asks and updates name servers, and looks up host names as the system does.
-        .target(name: "DNS", dependencies: ["Domain", "Ports", "Cryptography", nio, nioPosix], swiftSettings: small),
-        // Asks web servers of every kind.
-        .target(
-            name: "HTTP",
-            dependencies: ["Domain", "Ports", "Host", "Cryptography", "DNS", "TLS", nio, nioPosix, nioHTTP1],
-            swiftSettings: small
-        ),
-        // Asks services of AWS.
-        .target(
-            name: "AWS",
-            dependencies: ["Domain", "Ports", "Host", "Cryptography", "HTTP"],
-            swiftSettings: small
-        ),
-        .target(name: "JournalFormat", dependencies: ["Domain", "Ports", "Cryptography"]),
-        .target(name: "StoreSQLite", dependencies: ["Domain", "Ports", "JournalFormat", grdb]),
-        .target(
-            name: "StoreEtcd",
-            dependencies: [
-                "Domain", "Ports", "Cryptography", "ConfigurationFile", "JournalFormat", "TLS", "HTTP", nio, logging,
-            ]
-        ),
-        .systemLibrary(name: "CLibPQ", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
-        .target(name: "PostgreSQL", dependencies: ["CLibPQ", "DNS", "Domain"], swiftSettings: small),
-        .systemLibrary(name: "CNFTables", pkgConfig: "libnftnl", providers: [.apt(["libnftnl-dev"])]),
-        // The kernel's packet filter, over netlink.
-        .target(name: "NFTables", dependencies: ["CNFTables", "Domain"], swiftSettings: small),
-        .systemLibrary(name: "CLinux"),
-        // The machine that a program runs on: its clock, service manager, files and processes.
-        .target(name: "Host", dependencies: ["CLinux", "Domain", "Ports", nio, nioPosix], swiftSettings: small),
-        // What agent.yaml says of databases, backups and services: the agent reads it, and so does `holdfast plan iam`.
-        .target(name: "AgentFile", dependencies: ["Domain", "ConfigurationFile", "Ports"], swiftSettings: small),
-        // What an agent keeps on its disk.
-        .target(name: "AgentMemory", dependencies: ["Domain", "Cryptography", "Host", "Ports"], swiftSettings: small),
-        .target(
-            name: "CloudServices",
-            dependencies: ["Domain", "AWS", "AgentFile", "Cryptography", "HTTP", "Host", "Ports", logging],
-            swiftSettings: small
-        ),
-        .target(
-            name: "Databases",
-            dependencies: [
-                "Domain", "AWS", "AgentFile", "AgentMemory", "CLinux", "CloudServices", "ConfigurationFile",
-                "Cryptography", "HTTP", "Host", "Ports", "PostgreSQL",
-            ],
-            swiftSettings: small
-        ),
-        // Fences, hooks, checks and the status page.
-        .target(
-            name: "AgentAdapters",
-            dependencies: [
-                "Domain", "Ports", "ConfigurationFile", "Host", "AWS", "DNS", "HTTP", "PostgreSQL", "CLinux",
-                "AgentFile", "AgentMemory", "CloudServices", "Databases", "NFTables", nio, nioPosix, logging,
-            ],
-            swiftSettings: small
-        ),
-        .target(
-            name: "Providers",
-            dependencies: ["Domain", "Ports", "Cryptography", "AWS", "DNS", "HTTP", "TLS", nio, nioPosix, logging]
-        ),
-
-        // What tests of several targets need.
-        .target(
-            name: "TestSupport",
-            dependencies: ["DNS", "Domain", "Ports", nio],
-            path: "Tests/TestSupport",
-            exclude: [
-                "aws.py", "aws_edge.py", "aws_front.py", "aws_models.py", "aws_rds.py", "aws_rights.py", "aws_s3.py",
-                "aws_steering.py", "aws_strict.py",
-            ]
-        ),
-
-        .testTarget(name: "DomainTests", dependencies: ["Domain"]),
-        .testTarget(name: "HostTests", dependencies: ["Domain", "Host"]),
-        .testTarget(
-            name: "RunbookTests",
-            dependencies: ["TestSupport", "Domain", "Runbook", "OperatorAPI"],
-            exclude: ["Execution/Scenarios", "Execution/stages.txt"]
-        ),
-        .testTarget(
-            name: "SimulationTests",
-            dependencies: ["TestSupport", "Domain", "Simulation"],
-            exclude: ["Scenarios", "fingerprints.txt"]
-        ),
-        .testTarget(
-            name: "DecisionTests",
-            dependencies: ["TestSupport", "Domain", "Runbook", "Decision", "OperatorAPI"],
-            exclude: ["Cluster/Briefings", "Cluster/metrics.txt", "Cluster/six-hours.txt"]
-        ),
-        .testTarget(
-            name: "ControllerTests",
-            dependencies: [
-                "TestSupport", "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", "OperatorAPI",
-                logging,
-            ]
-        ),
-        .testTarget(
-            name: "ConfigurationFileTests",
-            dependencies: ["TestSupport", "Domain", "Ports", "Cryptography", "ConfigurationFile"]
-        ),
-        .testTarget(name: "PlanFileTests", dependencies: ["TestSupport", "Domain", "Runbook", "Ports", "PlanFile"]),
-        .testTarget(
-            name: "AgentProtocolTests",
-            dependencies: ["TestSupport", "Domain", "AgentProtocol"],
-            exclude: ["Golden"]
-        ),
-        .testTarget(name: "CryptographyTests", dependencies: ["TestSupport", "COpenSSL", "Domain", "Cryptography"]),
-        .testTarget(
-            name: "TLSTests",
-            dependencies: ["TestSupport", "COpenSSL", "Cryptography", "Domain", "TLS", nio, nioPosix, nioEmbedded]
-        ),
-        .testTarget(
-            name: "LineTransportTests",
-            dependencies: [
-                "TestSupport",
-                "DNS", "Domain", "Ports", "AgentProtocol", "Cryptography", "TLS", "LineTransport", nio, nioPosix,
-                nioEmbedded,
-                logging,
-            ],
-            exclude: ["python_agent.py"]
-        ),
-        .testTarget(
-            name: "HTTPTests",
-            dependencies: ["Domain", "Ports", "AgentAdapters", "HTTP", "TestSupport", "Host", nio, nioPosix]
-        ),
-        .testTarget(
-            name: "StoreTests",
-            dependencies: [
-                "TestSupport", "Domain", "Ports", "Cryptography", "TLS", "HTTP", "JournalFormat", "StoreSQLite",
-                "StoreEtcd", "InMemoryPorts", "Host", grdb, logging,
-            ],
-            exclude: ["Released"]
-        ),
-        .testTarget(
-            name: "AWSTests",
-            dependencies: ["Domain", "Host", "Cryptography", "HTTP", "AWS", "TestSupport"]
-        ),
-        // Apart from other tests of agents: starting servers holds up the threads that those are timed on.
-        .testTarget(
-            name: "PostgreSQLTests",
-            dependencies: [
-                "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "Host", "PostgreSQL", "AgentAdapters",
-                "AgentFile", "AgentMemory", "Databases", "CLinux", logging,
-            ]
-        ),
-        .testTarget(
-            name: "AgentAdaptersTests",
-            dependencies: [
-                "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", "AgentFile",
-                "AgentMemory", "CloudServices", "Databases", "NFTables", "PostgreSQL", "CLinux", nio, nioPosix, logging,
-            ],
-            exclude: ["Memory/Released"]
-        ),
-        // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
-        .testTarget(
-            name: "AgentProgramTests",
-            dependencies: ["TestSupport", "Domain", "Ports", "Host", "AgentMemory", "Databases"],
-            exclude: ["supervisor.py", "writer.py"]
-        ),
-        .testTarget(
-            name: "ProvidersTests",
-            dependencies: [
-                "Domain", "Decision", "Ports", "InMemoryPorts", "Cryptography", "DNS", "Providers", "TLS",
-                "AWS", "HTTP", "Host", "AgentAdapters", "TestSupport", nio, nioPosix, nioHTTP1, logging,
-            ],
-            exclude: ["smtp.py"]
-        ),
-        .testTarget(
-            name: "CommandsTests",
-            dependencies: [
-                "TestSupport", "Domain", "Ports", "PlanFile", "Commands", "Cryptography", "Host", "OperatorAPI",
-            ],
-            exclude: ["Golden"]
-        ),
-    ],
+    targets: isProgramsOnly ? product : product + testing,
     swiftLanguageModes: [.v6]
 )

@@ -41,10 +41,11 @@ prepare() {
     fi
     "$root/deploy/install" build "$@"
     local build=("$root/deploy/build" ${build_options-})
-    local product number=0
-    for product in holdfast-agent holdfast-controller holdfast; do
-        echo "building $product, $((++number)) of 3 (the first time, all three take about ten minutes on two processors)" >&2
-        "${build[@]}" --product "$product" >&2
-    done
+    # A debug build beside the tests keeps their settings: otherwise each would recompile what the other has built.
+    if [ -n "${build_options-}" ] || [ ! -e "$root/.build/debug/holdfastPackageTests.xctest" ]; then
+        build=(env HOLDFAST_PROGRAMS_ONLY=1 "${build[@]}")
+    fi
+    echo "building the three programs (the first time, that takes about five minutes on two processors)" >&2
+    "${build[@]}" >&2
     binaries=$("${build[@]}" --show-bin-path)
 }

@@ -4,7 +4,7 @@ import Host
 import TestSupport
 import Testing
 
-@testable import AgentMemory
+@testable import AgentState
 @testable import Databases
 
 /// `postgres.rejoin` of a database on Amazon RDS: one in us-east-1 that was replaced by its replica in us-west-2.

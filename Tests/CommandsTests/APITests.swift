@@ -59,7 +59,7 @@ struct APITests {
     }
 
     @Test func everyCommandHasARoute() throws {
-        let file = URL(filePath: #filePath).appending(path: "../../../Sources/OperatorAPI/OperatorCommand.swift")
+        let file = URL(filePath: #filePath).appending(path: "../../../Sources/Core/OperatorAPI/OperatorCommand.swift")
             .standardized
         let cases = try String(contentsOf: file, encoding: .utf8).split(separator: "\n").prefix {
             !$0.contains("package var")

@@ -6,7 +6,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Checks
 @testable import AgentFile
 @testable import Databases
 

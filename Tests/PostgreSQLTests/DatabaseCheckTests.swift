@@ -3,7 +3,7 @@ import Domain
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Checks
 @testable import AgentFile
 @testable import Databases
 

@@ -5,7 +5,7 @@ import PostgreSQL
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Checks
 @testable import AgentFile
 @testable import Databases
 

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 @testable import AgentFile
-@testable import AgentMemory
+@testable import AgentState
 @testable import Databases
 @testable import Host
 

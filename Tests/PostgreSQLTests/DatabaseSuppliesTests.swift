@@ -3,9 +3,9 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Checks
 @testable import AgentFile
-@testable import AgentMemory
+@testable import AgentState
 
 /// What runs out of a real server.
 @Suite(aFewAtOnce) struct DatabaseSuppliesTests {

@@ -6,7 +6,7 @@ import Logging
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Fences
 @testable import AgentFile
 @testable import Databases
 @testable import PostgreSQL

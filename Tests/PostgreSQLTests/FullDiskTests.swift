@@ -4,7 +4,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentMemory
+@testable import AgentState
 @testable import Databases
 
 /// What steps do to a server whose disk has no room.

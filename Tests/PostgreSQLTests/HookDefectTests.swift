@@ -3,7 +3,7 @@ import Domain
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Hooks
 @testable import AgentFile
 
 /// What a step would meet is known before it is needed.

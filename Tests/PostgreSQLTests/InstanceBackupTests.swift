@@ -6,9 +6,9 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Checks
 @testable import AgentFile
-@testable import AgentMemory
+@testable import AgentState
 @testable import Databases
 
 /// Automated backups of Amazon RDS. A real server plays the instances, original and restored.

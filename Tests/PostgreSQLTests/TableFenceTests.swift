@@ -6,7 +6,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentAdapters
+@testable import Fences
 @testable import PostgreSQL
 
 /// The fence in a database, with real servers.

@@ -1,10 +1,10 @@
-"""Keeps the table of the rooms in the handbook: no file of Sources/Decision names what a room declares that it may not use."""
+"""Keeps the table of the rooms in the handbook: no file of Sources/Core/Decision names what a room declares that it may not use."""
 
 import re
 import sys
 from pathlib import Path
 
-CORE = Path("Sources/Decision")
+CORE = Path("Sources/Core/Decision")
 HANDBOOK = CORE / "Decision.docc/Decision.md"
 #: The targets that all rooms may use.
 BELOW = [Path("Sources", name) for name in ("Domain", "OperatorAPI", "Runbook")]

@@ -5,7 +5,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import AgentMemory
+@testable import AgentState
 @testable import Host
 
 /// The real programs: a controller that grants, and an agent under a supervisor that obeys the unit that is shipped, around a

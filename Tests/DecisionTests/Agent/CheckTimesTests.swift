@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-@testable import Decision
+@testable import AgentCore
 
 /// When an agent runs a check.
 struct CheckTimesTests {

@@ -1,4 +1,4 @@
-import Decision
+import AgentCore
 import Domain
 
 /// A host with an agent on it, which remembers on its disk what an agent has to remember.

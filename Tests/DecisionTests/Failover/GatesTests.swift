@@ -208,7 +208,7 @@ import Testing
             let order = orders.first { passes($0.1) }?.0 ?? "checked"
             return ["`\(hindrance.gate.name)`", hindrance.when, passes(drill) ? "not checked" : "checked", order]
         }
-        try Golden(below: "../../../Sources/Decision/Decision.docc")
+        try Golden(below: "../../../Sources/Core/Decision/Decision.docc")
             .check(table: ["Gate", "Closed while", "A drill", "A person's order"], rows, in: "SafetyContract.md")
     }
 

@@ -1,4 +1,4 @@
-import Decision
+import AgentCore
 import Domain
 
 /// A guardian on a bench: the test sends its reports, answers them and works its fence.

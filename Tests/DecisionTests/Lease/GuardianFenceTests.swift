@@ -1,4 +1,4 @@
-import Decision
+import AgentCore
 import Domain
 import Testing
 

@@ -4,7 +4,6 @@ import Foundation
 import Testing
 
 @testable import DNS
-@testable import Providers
 
 @Suite struct CodecTests {
     /// An answer as BIND sends it: compressed names, an alias and its target's address.

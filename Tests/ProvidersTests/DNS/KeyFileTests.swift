@@ -4,7 +4,6 @@ import Foundation
 import Testing
 
 @testable import DNS
-@testable import Providers
 
 @Suite struct KeyFileTests {
     @Test(arguments: TSIGAlgorithm.allCases)

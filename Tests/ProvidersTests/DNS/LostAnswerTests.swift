@@ -6,7 +6,6 @@ import TestSupport
 import Testing
 
 @testable import DNS
-@testable import Providers
 
 /// What may have happened is never taken for what has not, and the other way round.
 @Suite struct LostAnswerTests {

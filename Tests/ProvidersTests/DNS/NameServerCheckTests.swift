@@ -1,4 +1,4 @@
-import AgentAdapters
+import Checks
 import Domain
 import TestSupport
 import Testing

@@ -2,7 +2,6 @@ import Decision
 import Domain
 import Foundation
 import Ports
-import Providers
 import Testing
 
 /// What only real primaries can show; `dig` is the witness. What every provider promises is in ``DNSContractTests``.

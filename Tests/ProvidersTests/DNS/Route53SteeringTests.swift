@@ -3,7 +3,7 @@ import Domain
 import HTTP
 import Host
 import Ports
-import Providers
+import DNSProviders
 import TestSupport
 import Testing
 

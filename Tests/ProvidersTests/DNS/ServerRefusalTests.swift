@@ -1,7 +1,6 @@
 import Domain
 import Foundation
 import Ports
-import Providers
 import TestSupport
 import Testing
 

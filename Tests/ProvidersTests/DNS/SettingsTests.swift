@@ -4,7 +4,7 @@ import Ports
 import Testing
 
 @testable import DNS
-@testable import Providers
+@testable import DNSProviders
 
 @Suite struct SettingsTests {
     private static let complete: Parameters = ["server": "192.0.2.1", "zone": "Example.com.", "key_file": "/k"]

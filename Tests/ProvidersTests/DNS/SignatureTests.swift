@@ -3,7 +3,7 @@ import Domain
 import Testing
 
 @testable import DNS
-@testable import Providers
+@testable import DNSProviders
 
 @Suite struct SignatureTests {
     /// What `nsupdate` of BIND 9.18 sends, signed with the key below at 1795396303.

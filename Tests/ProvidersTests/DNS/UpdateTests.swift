@@ -4,7 +4,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import DNSProviders
 
 /// What must never be sent is refused before it is.
 @Suite struct UpdateTests {

@@ -6,7 +6,8 @@ import TLS
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import Notifiers
+@testable import Endpoints
 
 /// The links in pages, as people, mail scanners and strangers open them.
 struct LinkServerTests {

@@ -5,7 +5,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import Notifiers
 
 /// The channel `email`, at a real mail server.
 struct EmailTests {

@@ -8,7 +8,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import Notifiers
 
 @Suite struct NotifierTests {
     private let notification = Domain.Notification(

@@ -6,7 +6,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import Notifiers
 
 /// By the documented schema of PagerDuty's REST API v2, `GET /incidents`.
 struct PagerDutyAcknowledgementTests {

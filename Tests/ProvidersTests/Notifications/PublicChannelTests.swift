@@ -7,7 +7,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import Notifiers
 
 /// What customers read, by the documented requests of the services.
 struct PublicChannelTests {

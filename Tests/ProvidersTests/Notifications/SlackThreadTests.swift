@@ -7,7 +7,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import Notifiers
 
 /// One thread for each incident, by the documented methods of Slack.
 struct SlackThreadTests {

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import OnCallCalendars
 
 /// How events repeat.
 struct CalendarRepetitionTests {

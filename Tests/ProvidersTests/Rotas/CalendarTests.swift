@@ -3,7 +3,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import OnCallCalendars
 
 /// Who is on call by calendars as programs write them.
 struct CalendarTests {

@@ -4,7 +4,7 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Providers
+@testable import OnCallCalendars
 
 /// Who is on call, by turns and by calendars.
 struct RotaTests {

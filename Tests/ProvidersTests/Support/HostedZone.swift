@@ -1,6 +1,6 @@
 import Domain
 import Ports
-import Providers
+import DNSProviders
 import TestSupport
 
 /// A zone `example.com` in Route 53 (moto, with AWS's refusals).

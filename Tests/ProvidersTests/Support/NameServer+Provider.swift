@@ -2,7 +2,7 @@ import Cryptography
 import Domain
 import Foundation
 import Ports
-import Providers
+import DNSProviders
 
 extension NameServer {
     /// A provider as the plan would make it, key file included.

@@ -1,4 +1,5 @@
 import Decision
+import AgentCore
 import Domain
 
 /// A host of the model with its agent: a real ``Guardian``, a disk that survives the process, and a fence.

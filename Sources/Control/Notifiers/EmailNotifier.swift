@@ -1,0 +1,225 @@
+import ProviderSettings
+import Cryptography
+import Domain
+import Foundation
+import Logging
+import Ports
+import Synchronization
+
+/// Sends e-mail, to each receiver by itself: what a server says of one address concerns no other.
+struct EmailNotifier: Notifier {
+    private let server: MailServer
+    private let sender: String
+    private let receivers: [String]
+    private let putOff: PutOffMail
+
+    /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
+    init(_ parameters: Parameters, of place: String, _ putOff: PutOffMail) throws(PortError) {
+        let parameters = try ProviderParameters(parameters, of: ChannelKind.email, place)
+        guard let server = try parameters.text("server").flatMap({ HostAndPort($0) }) else {
+            throw parameters.wrong("server", "must be a mail server such as smtp.example.com")
+        }
+        sender = try parameters.text("from") ?? ""
+        receivers =
+            if case .list(let items)? = parameters["to"] { items.compactMap(\.scalarText) } else {
+                try parameters.text("to").map { [$0] } ?? []
+            }
+        for (name, addresses) in [("from", [sender]), ("to", receivers)] {
+            guard addresses.isEmpty || !addresses.allSatisfy(EmailAddress.isOne) else {
+                continue
+            }
+            throw parameters.wrong(name, "must be an address such as on-call@example.com, without a name")
+        }
+        self.server = MailServer(
+            address: server,
+            name: try parameters.text("server") ?? server.host,
+            login: try parameters.line(inFile: "login_file").map { Secret($0) },
+            trustFile: try parameters.text("trust_file"),
+            timeout: try parameters.timeout(usually: .seconds(30))
+        )
+        self.putOff = putOff
+    }
+
+    func deliver(_ notification: Domain.Notification) async throws(PortError) {
+        putOff.forget(whatComesBefore: notification, for: receivers)
+        let message = EmailMessage(notification, from: sender, to: receivers).text
+        var failures: [(receiver: String, error: PortError)] = []
+        for (index, receiver) in receivers.enumerated() {
+            do throws(PortError) {
+                if let refusal = try await send(message, to: receiver) { failures.append((receiver, refusal)) }
+            } catch {
+                // Where nobody answers, the other receivers need not wait for it again.
+                failures += receivers[index...].map { ($0, error) }
+                break
+            }
+        }
+        guard failures.count < receivers.count else {
+            // Another try reaches those for whom it can be better.
+            guard let failure = failures.first(where: { $0.error.code != .rejected }) ?? failures.first else { return }
+            throw failure.error
+        }
+        for (receiver, error) in failures {
+            putOff.keep(notification, for: receiver, after: error) { () throws(PortError) in
+                if let refusal = try await send(message, to: receiver) { throw refusal }
+            }
+        }
+        let refused = failures.first { $0.error.code == .rejected }
+        // One wrong address fails no step of a recovery. Tests and drills are there to find it, but a page would be sent to all again.
+        if let refused, notification.drill, notification.incident == nil { throw refused.error }
+    }
+
+    /// - Returns: what the server has against it.
+    private func send(_ message: String, to receiver: String) async throws(PortError) -> PortError? {
+        try await OwnThread.run { () throws(PortError) in try server.send(message, from: sender, to: receiver) }
+    }
+}
+
+/// A notification as an e-mail (RFC 5322). All about one incident becomes one thread.
+struct EmailMessage {
+    private let notification: Domain.Notification
+    private let sender: String
+    private let receivers: [String]
+
+    init(_ notification: Domain.Notification, from sender: String, to receivers: [String]) {
+        self.notification = notification
+        self.sender = sender
+        self.receivers = receivers
+    }
+
+    /// The same notification gives the same bytes, by which receivers recognise a repetition.
+    var text: String {
+        let thread = id(of: notification.incident.map(\.rawValue) ?? notification.deduplicationKey)
+        let name =
+            "\(notification.deduplicationKey) \(notification.severity.rawValue) \(notification.at) \(notification.title)"
+        var headers = [
+            ("From", sender), ("To", receivers.joined(separator: ",\r\n ")),
+            ("Subject", Self.encoded(notification.shownTitle)),
+            ("Date", Self.date(notification.at)), ("Message-ID", id(of: name)), ("References", thread),
+            ("In-Reply-To", thread), ("Auto-Submitted", "auto-generated"), ("MIME-Version", "1.0"),
+            ("Content-Type", "text/plain; charset=utf-8"), ("Content-Transfer-Encoding", "base64"),
+        ]
+        if notification.severity == .page { headers.append(("Importance", "high")) }
+        if notification.drill { headers.append(("Holdfast-Drill", "yes")) }
+        let body = Data(self.body.utf8).base64EncodedString(options: [
+            .lineLength76Characters, .endLineWithCarriageReturn,
+        ])
+        .replacing("\r\n", with: "\n").replacing("\r", with: "\n").replacing("\n", with: "\r\n")
+        return headers.map { "\($0.0): \($0.1)\r\n" }.joined() + "\r\n\(body)\r\n"
+    }
+
+    private var body: String {
+        let incident = notification.incident.map { "holdfast incidents show \($0)" }
+        let link = notification.link.map { "Acknowledge: \($0)" }
+        let details = notification.shownDetails(atMost: Self.longestDetails)
+        let parts = [notification.shownTitle, details, incident ?? "", link ?? ""]
+        return parts.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
+    }
+
+    private func id(of name: String) -> String {
+        let host = sender.fields(separatedBy: "@").last ?? "holdfast"
+        return "<\(SHA256(of: name.utf8).hex.prefix(32))@\(host)>"
+    }
+
+    /// A header's text as it is or, where it is not plain, as encoded words (RFC 2047).
+    private static func encoded(_ text: String) -> String {
+        let line = String(text.map { $0.isNewline || $0 == "\t" ? " " : $0 })
+        let isPlain = line.utf8.count <= longestLine && line.utf8.allSatisfy { (0x20...0x7E).contains($0) }
+        guard !isPlain || line.contains("=?") else { return line }
+        var words = [""]
+        for scalar in line.unicodeScalars {
+            if words[words.count - 1].utf8.count + scalar.utf8.count > longestWord { words.append("") }
+            words[words.count - 1].unicodeScalars.append(scalar)
+        }
+        return words.map { "=?utf-8?B?\(Data($0.utf8).base64EncodedString())?=" }.joined(separator: "\r\n ")
+    }
+
+    private static func date(_ time: Timestamp) -> String {
+        let format = DateFormatter()
+        format.locale = Locale(identifier: "en_US_POSIX")
+        format.timeZone = TimeZone(secondsFromGMT: 0)
+        format.dateFormat = "EEE, dd MMM yyyy HH:mm:ss Z"
+        return format.string(from: Date(timeIntervalSince1970: Double(time.milliseconds) / 1000))
+    }
+
+    private static let longestLine = 900
+    /// An encoded word has at most 75 letters.
+    private static let longestWord = 42
+    private static let longestDetails = 100_000
+}
+
+/// E-mails that a server has taken for some of their receivers and put off for others, as greylisting does with strangers. Each is sent
+/// again to that receiver alone, as mail servers do, until it is taken or overtaken by newer news.
+final class PutOffMail: Sendable {
+    private struct Letter {
+        let number: Int
+        let notification: Domain.Notification
+        let receiver: String
+    }
+
+    private let time: any TimeSource
+    private let logger: Logger
+    private let waiting = Mutex<(letters: [Letter], count: Int)>(([], 0))
+
+    init(time: any TimeSource, logger: Logger) {
+        self.time = time
+        self.logger = logger
+    }
+
+    /// Sends these receivers no more of what a notification replaces.
+    func forget(whatComesBefore notification: Domain.Notification, for receivers: [String]) {
+        waiting.withLock {
+            $0.letters.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
+        }
+    }
+
+    /// Takes down why a receiver has not got an e-mail, and sends it again if that may pass. Returns at once.
+    func keep(
+        _ notification: Domain.Notification,
+        for receiver: String,
+        after failure: PortError,
+        _ send: @escaping @Sendable () async throws(PortError) -> Void
+    ) {
+        let about: Logger.Metadata = ["receiver": "\(receiver)", "title": "\(notification.title)"]
+        logger.warning("an e-mail was not delivered to all", metadata: about.merging(["reason": "\(failure)"]) { $1 })
+        guard failure.code != .rejected else { return }
+        let number = waiting.withLock { waiting in
+            waiting.count += 1
+            waiting.letters.append(Letter(number: waiting.count, notification: notification, receiver: receiver))
+            return waiting.count
+        }
+        // It outlives the delivery, which the other receivers have.
+        Task {
+            let outcome = await untilTaken(number, send)
+            waiting.withLock { $0.letters.removeAll { $0.number == number } }
+            logger.notice("an e-mail that was put off", metadata: about.merging(["outcome": "\(outcome)"]) { $1 })
+        }
+    }
+
+    private func untilTaken(_ number: Int, _ send: @Sendable () async throws(PortError) -> Void) async -> String {
+        var reason = ""
+        for failures in 1..<Self.retry.attempts {
+            try? await time.sleep(until: time.now.instant + Self.retry.wait(afterFailures: failures))
+            let isWanted = waiting.withLock { $0.letters.contains { $0.number == number } }
+            guard isWanted else { return "newer news followed" }
+            do throws(PortError) {
+                try await send()
+                return "delivered"
+            } catch {
+                reason = error.message
+                guard error.code != .rejected else { break }
+            }
+        }
+        return "given up: \(reason)"
+    }
+
+    /// For an hour: greylisting lasts five minutes, and seldom half an hour.
+    private static let retry = RetryPolicy(attempts: 64, backoff: .seconds(15), longestBackoff: .seconds(60))
+}
+
+extension Domain.Notification {
+    /// People who read that something is over need not read afterwards that it began.
+    fileprivate func isReplaced(by newer: Domain.Notification) -> Bool {
+        deduplicationKey == newer.deduplicationKey
+            || newer.severity == .resolved && application == newer.application && incident == newer.incident
+    }
+}

@@ -1,0 +1,44 @@
+import ProviderSettings
+import Cryptography
+import Domain
+import HTTP
+import Ports
+
+/// Posts to the public from an account of Mastodon. Of a drill nothing is posted.
+struct MastodonNotifier: Notifier {
+    private let statuses: MessagePost
+    private let account: MessagePost
+    private let token: Secret
+
+    /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
+    init(_ parameters: Parameters, of place: String, over web: WebClient) throws(PortError) {
+        let parameters = try ProviderParameters(parameters, of: ChannelKind.mastodon, place)
+        guard let token = try parameters.key(inFile: "token_file") else {
+            throw parameters.wrong("token_file", "is missing")
+        }
+        let origin = try parameters.origin("url") ?? ""
+        guard let url = WebURL("\(origin)/api/v1/statuses"),
+            let own = WebURL("\(origin)/api/v1/accounts/verify_credentials")
+        else { throw parameters.wrong("url", "must be the server's URL, such as https://mastodon.social") }
+        self.token = token
+        let timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
+        statuses = MessagePost(url: url, timeout: timeout, web: web)
+        account = MessagePost(url: own, timeout: timeout, web: web)
+    }
+
+    func deliver(_ notification: Notification) async throws(PortError) {
+        let headers = [(name: "authorization", value: "Bearer \(token.text)")]
+        guard !notification.drill, notification.severity != .page else {
+            // A token that may only write is good, and may not ask whose it is.
+            try await account.send([], headers, by: .GET, accepting: 403)
+            return
+        }
+        let text = ([notification.title] + notification.details).joined(separator: "\n")
+        // The server posts nothing twice under one key, also where its first answer was lost.
+        let key = (name: "idempotency-key", value: notification.deduplicationKey)
+        try await statuses.send(try MessagePost.json(["status": text.shortened(to: Self.longest)]), headers + [key])
+    }
+
+    /// Some servers allow more.
+    private static let longest = 500
+}

@@ -1,0 +1,185 @@
+import ProviderSettings
+import Cryptography
+import Domain
+import Foundation
+import HTTP
+import Ports
+
+/// Tells PagerDuty (Events API v2): pages become alerts, and their end resolves these. Notes become change events, which wake no one.
+struct PagerDutyNotifier: Notifier {
+    private let routingKey: Secret
+    private let alerts: MessagePost
+    private let changes: MessagePost
+
+    /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
+    init(_ parameters: Parameters, of place: String, over web: WebClient) throws(PortError) {
+        let parameters = try ProviderParameters(parameters, of: ChannelKind.pagerDuty, place)
+        guard let key = try parameters.key(inFile: "key_file") else {
+            throw parameters.wrong("key_file", "is missing")
+        }
+        routingKey = key
+        let timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
+        let origin = try parameters.origin("url") ?? Self.usualOrigin
+        func post(_ path: String) throws(PortError) -> MessagePost {
+            guard let url = WebURL(origin + path) else {
+                throw parameters.wrong("url", "must be an http or https URL")
+            }
+            return MessagePost(url: url, timeout: timeout, web: web)
+        }
+        (alerts, changes) = (try post("/v2/enqueue"), try post("/v2/change/enqueue"))
+    }
+
+    func deliver(_ notification: Domain.Notification) async throws(PortError) {
+        var event = Event(routingKey: routingKey.text)
+        switch notification.severity {
+        case .page:
+            (event.action, event.payload) = ("trigger", Payload(notification, severity: "critical"))
+            event.links = notification.link.map { [Event.Link(href: $0, text: "Acknowledge in Holdfast")] }
+        case .resolved: event.action = "resolve"
+        case .acknowledged: event.action = "acknowledge"
+        case .note:
+            event.payload = Payload(notification)
+            try await changes.send(try MessagePost.json(event))
+            return
+        }
+        event.key = Self.key(of: notification.deduplicationKey)
+        try await alerts.send(try MessagePost.json(event))
+    }
+
+    private struct Event: Encodable {
+        struct Link: Encodable {
+            let href: String
+            let text: String
+        }
+
+        let routingKey: String
+        var action: String?
+        var key: String?
+        var payload: Payload?
+        var links: [Link]?
+
+        private enum CodingKeys: String, CodingKey {
+            case routingKey = "routing_key"
+            case action = "event_action"
+            case key = "dedup_key"
+            case payload, links
+        }
+    }
+
+    private struct Payload: Encodable {
+        struct Details: Encodable {
+            let reasons: String
+            let incident: IncidentID?
+            let drill: Bool
+        }
+
+        let summary: String
+        let source = "holdfast"
+        /// Change events have none, and no component.
+        let severity: String?
+        let timestamp: Timestamp
+        let component: ApplicationID?
+        let details: Details
+
+        init(_ notification: Domain.Notification, severity: String? = nil) {
+            summary = notification.shownTitle.shortened(to: PagerDutyNotifier.longestSummary)
+            self.severity = severity
+            timestamp = notification.at
+            component = severity == nil ? nil : notification.application
+            details = Details(
+                reasons: notification.shownDetails(atMost: PagerDutyNotifier.longestDetails),
+                incident: notification.incident,
+                drill: notification.drill
+            )
+        }
+
+        private enum CodingKeys: String, CodingKey {
+            case summary, source, severity, timestamp, component
+            case details = "custom_details"
+        }
+    }
+
+    static let usualOrigin = "https://events.pagerduty.com"
+
+    /// The name of a page at the service.
+    static func key(of page: String) -> String { String(page.prefix(longestKey)) }
+
+    // The limits of the service.
+    private static let longestKey = 255
+    private static let longestSummary = 1024
+    /// A whole event may have 512 KB.
+    private static let longestDetails = 100_000
+}
+
+/// Reads in PagerDuty (REST API v2) which people have acknowledged a page.
+struct PagerDutyAcknowledgements: AcknowledgementReader {
+    private let token: Secret
+    private let incidents: MessagePost
+
+    /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
+    init(_ parameters: Parameters, of place: String, over web: WebClient) throws(PortError) {
+        let parameters = try ProviderParameters(parameters, of: ChannelKind.pagerDuty, place)
+        guard let token = try parameters.key(inFile: "token_file") else {
+            throw parameters.wrong("token_file", "is missing")
+        }
+        self.token = token
+        // The same region of the service as for its events: events.eu.pagerduty.com and api.eu.pagerduty.com.
+        let events = try parameters.origin("url") ?? PagerDutyNotifier.usualOrigin
+        guard let url = WebURL(events.replacing("://events.", with: "://api.") + "/incidents") else {
+            throw parameters.wrong("url", "must be an http or https URL")
+        }
+        let timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
+        incidents = MessagePost(url: url, timeout: timeout, web: web, matter: "the question who has acknowledged")
+    }
+
+    func acknowledgements(of page: String) async throws(PortError) -> [Acknowledgement] {
+        let key = PagerDutyNotifier.key(of: page).addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
+        var question = incidents
+        guard let url = WebURL("\(incidents.url.text)?incident_key=\(key)&statuses%5B%5D=acknowledged&time_zone=UTC")
+        else { throw PortError(.rejected, "\(incidents.url.origin) is no address") }
+        question.url = url
+        let headers = [
+            (name: "accept", value: "application/vnd.pagerduty+json;version=2"),
+            (name: "authorization", value: "Token token=\(token.text)"),
+        ]
+        let body = try await question.send([], headers, by: .GET, longestAnswer: Self.longestAnswer)
+        let decoder = JSONDecoder()
+        decoder.dateDecodingStrategy = .iso8601
+        guard let answer = try? decoder.decode(Answer.self, from: Data(body)) else {
+            throw PortError(.rejected, "\(incidents.url.origin) does not answer as PagerDuty does")
+        }
+        return answer.incidents.flatMap(\.acknowledgements).filter(\.acknowledger.isPerson)
+            .map { entry in
+                let time = Timestamp(seconds: Int64(entry.at.timeIntervalSince1970))
+                return Acknowledgement(by: entry.acknowledger.name, at: time)
+            }.sorted { $0.at < $1.at }
+    }
+
+    private struct Answer: Decodable {
+        struct Incident: Decodable {
+            let acknowledgements: [Entry]
+        }
+
+        struct Entry: Decodable {
+            let at: Date
+            let acknowledger: Acknowledger
+        }
+
+        struct Acknowledger: Decodable {
+            let id: String
+            let type: String
+            /// The name; `null` is allowed.
+            let summary: String?
+
+            /// What Holdfast itself acknowledges there, after an operator's command, is by the service.
+            var isPerson: Bool { type.hasPrefix("user") }
+
+            var name: OperatorName { summary.flatMap { OperatorName(told: $0) } ?? OperatorName(id) }
+        }
+
+        let incidents: [Incident]
+    }
+
+    /// A page of 25 incidents, each with all that PagerDuty knows of it.
+    private static let longestAnswer = 1 << 20
+}

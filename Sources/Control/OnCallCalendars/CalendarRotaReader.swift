@@ -1,0 +1,67 @@
+import ProviderSettings
+import Domain
+import Foundation
+import HTTP
+import Ports
+
+/// Reads rotas: turns by the clocks of a time zone, or the events of an iCalendar.
+package struct CalendarRotaReader: RotaReader {
+    private let web = WebClient()
+
+    package init() {}
+
+    package func turn(
+        by rota: Rota,
+        among contacts: [Contact],
+        at time: Timestamp
+    ) async throws(PortError) -> Turn {
+        let zone = rota.zone.flatMap { TimeZone(identifier: $0) }
+        guard zone != nil || rota.zone == nil else {
+            let remedy = "write one such as America/New_York"
+            throw PortError(.rejected, "there is no time zone \(rota.zone ?? "") on this host; \(remedy)")
+        }
+        guard let source = rota.calendar else {
+            return try Self.turn(by: rota, in: .known(zone ?? .gmt), at: time.seconds)
+        }
+        let calendar =
+            source.hasPrefix("/") ? try SmallFile.contents(source, atMost: Self.longest) : try await page(source)
+        // A long calendar takes its time, and others wait for these threads.
+        return try await OwnThread.run { () throws(PortError) in
+            try CalendarEvents(calendar, in: zone).turn(among: contacts, at: time)
+        }
+    }
+
+    /// Turns change at the same time on the clock, also when summer time begins.
+    private static func turn(by rota: Rota, in zone: CalendarZone, at now: Int64) throws(PortError) -> Turn {
+        guard let from = rota.from, let first = CalendarTime(written: from, in: zone), !rota.turns.isEmpty else {
+            throw PortError(.rejected, "on_call.from must be a time such as 2026-12-21T09:00")
+        }
+        guard first.instant <= now else { return Turn([], until: Timestamp(seconds: first.instant)) }
+        let length = max(rota.every.components.seconds, 1)
+        var number = (zone.clock(at: now) - first.clock) / length
+        func end() -> Int64 { zone.instant(of: first.clock + (number + 1) * length) }
+        // In autumn clocks show an hour twice, and a turn that ends in it ends in the first one.
+        while end() <= now { number += 1 }
+        return Turn([rota.turns[Int(number) % rota.turns.count]], until: Timestamp(seconds: end()))
+    }
+
+    private func page(_ url: String) async throws(PortError) -> [UInt8] {
+        let question = WebClient.Question(url: url, longestBody: Self.longest, usesProxy: true)
+        let answer: WebAnswer
+        do throws(WebFailure) { answer = try await web.ask(question, within: .seconds(20)) } catch {
+            throw PortError(.unavailable, "the calendar was not reached: \(error.message)")
+        }
+        guard answer.status == 200, !answer.isCut else {
+            // The rest of the address may be a secret.
+            let origin = WebURL(url)?.origin ?? "the calendar's server"
+            let isElsewhere = (300..<400).contains(answer.status ?? 0)
+            let remedy = isElsewhere ? "; redirects are not followed, so put the final URL into the plan" : ""
+            let said = "\(origin) answers \(answer.status ?? 0) to the question for the calendar\(remedy)"
+            throw PortError(isElsewhere ? .rejected : .unavailable, said)
+        }
+        return answer.body
+    }
+
+    /// Years of a whole company's events.
+    private static let longest = 16 << 20
+}

@@ -1,0 +1,189 @@
+/// The disaster recovery plan of one application, as the core understands it: names resolved, defaults filled in.
+package struct Plan: Hashable, Codable, Sendable {
+    package var application: ApplicationID
+    /// Order among applications that one failure moves: a smaller number goes first.
+    package var priority: Int
+    package var objectives: Objectives
+    package var regions: [PlannedRegion]
+    package var fencing: Fencing
+    package var detection: Detection
+    package var checks: [CheckDefinition]
+    package var dns: [DNSGroup]
+    package var scenarios: [Scenario]
+    package var drills: [Drill]
+    package var communications: Communications
+    /// How often people review the plan; `nil` where they are not reminded.
+    package var reviews: Duration?
+    /// Who keeps it up to date.
+    package var owner: String?
+
+    /// How long a region may write after its last grant.
+    package var longestHold: Duration { fencing == .lease ? detection.lease.longestHold : .zero }
+
+    package init(
+        application: ApplicationID,
+        priority: Int = 100,
+        objectives: Objectives = Objectives(),
+        regions: [PlannedRegion],
+        fencing: Fencing = .lease,
+        detection: Detection = Detection(),
+        checks: [CheckDefinition] = [],
+        dns: [DNSGroup] = [],
+        scenarios: [Scenario] = [],
+        drills: [Drill] = [],
+        communications: Communications = Communications(),
+        reviews: Duration? = nil
+    ) {
+        self.application = application
+        self.priority = priority
+        self.objectives = objectives
+        self.regions = regions
+        self.fencing = fencing
+        self.detection = detection
+        self.checks = checks
+        self.dns = dns
+        self.scenarios = scenarios
+        self.drills = drills
+        self.communications = communications
+        self.reviews = reviews
+    }
+
+    /// The region that the plan calls `active`: where the application is at home.
+    package var home: RegionID? { regions.first { $0.role == .active }?.id }
+
+    package func region(_ id: RegionID) -> PlannedRegion? { regions.first { $0.id == id } }
+    package func scenario(_ id: ScenarioID) -> Scenario? { scenarios.first { $0.id == id } }
+    package func drill(_ id: DrillID) -> Drill? { drills.first { $0.id == id } }
+    package func check(_ id: CheckID) -> CheckDefinition? { checks.first { $0.id == id } }
+    /// The checks that are there to measure something.
+    package func gauges(of measure: CheckDefinition.Measure) -> [CheckDefinition] {
+        checks.filter { $0.measures == measure }
+    }
+    package func dnsGroup(_ id: DNSGroupID) -> DNSGroup? { dns.first { $0.id == id } }
+}
+
+/// The objectives of the business: recovery time, recovery point and maximum tolerable downtime.
+package struct Objectives: Hashable, Codable, Sendable {
+    /// Recovery time objective.
+    package var rto: Duration?
+    /// Recovery point objective. Without one, nothing gates on loss of data.
+    package var rpo: Duration?
+    package var maxTolerableDowntime: Duration?
+
+    package init(rto: Duration? = nil, rpo: Duration? = nil, maxTolerableDowntime: Duration? = nil) {
+        self.rto = rto
+        self.rpo = rpo
+        self.maxTolerableDowntime = maxTolerableDowntime
+    }
+}
+
+/// A region in one application's plan.
+package struct PlannedRegion: Hashable, Codable, Sendable {
+    package enum Role: String, Hashable, Codable, Sendable, CaseIterable {
+        /// Serves and may write: the home region.
+        case active
+        /// Can take over.
+        case standby
+        /// Votes and watches only.
+        case witness
+    }
+
+    package var id: RegionID
+    package var role: Role
+    /// The addresses for clients there, by name; checks and steps refer to `region.endpoints.NAME`.
+    package var endpoints: [String: String]
+
+    package init(id: RegionID, role: Role, endpoints: [String: String] = [:]) {
+        self.id = id
+        self.role = role
+        self.endpoints = endpoints
+    }
+}
+
+/// How a plan keeps two regions from writing at once.
+package enum Fencing: String, Hashable, Codable, Sendable, CaseIterable {
+    /// Write leases that run out by themselves: safe without an answer from the failed region.
+    case lease
+    /// Nothing fences. Allows approval mode only.
+    case none
+}
+
+/// The timings by which a region is judged.
+package struct Detection: Hashable, Codable, Sendable {
+    /// How often an agent reports.
+    package var reportEvery: Duration
+    /// An agent not heard for this long is missing.
+    package var silenceAfter: Duration
+    /// How long a bad verdict must have stood before it takes effect.
+    package var confirm: Duration
+    /// How long a region must have been healthy again before its verdict is `healthy`.
+    package var recover: Duration
+    package var lease: LeaseTerms
+    /// How long a controller's last grants are before it stops by plan; `nil` for ``defaultHandOver``.
+    package var leaseHandOver: Duration?
+    /// No second automatic failover of the application within this time.
+    package var coolDown: Duration
+    /// How long a proposal may wait for its votes.
+    package var proposalDeadline: Duration
+
+    package init(
+        reportEvery: Duration = .seconds(1),
+        silenceAfter: Duration = .seconds(3),
+        confirm: Duration = .seconds(4),
+        recover: Duration? = nil,
+        lease: LeaseTerms = LeaseTerms(),
+        leaseHandOver: Duration? = nil,
+        coolDown: Duration = .seconds(1800),
+        proposalDeadline: Duration = .seconds(60)
+    ) {
+        self.reportEvery = reportEvery
+        self.silenceAfter = silenceAfter
+        self.confirm = confirm
+        self.recover = recover ?? confirm * 5
+        self.lease = lease
+        self.leaseHandOver = leaseHandOver
+        self.coolDown = coolDown
+        self.proposalDeadline = proposalDeadline
+    }
+
+    /// An upgrade of a controller, its host's restart included, takes less.
+    package static let defaultHandOver = Duration.seconds(300)
+
+    /// The terms of the last grants of a controller that stops by plan.
+    package var handOver: LeaseTerms {
+        LeaseTerms(ttl: max(leaseHandOver ?? Self.defaultHandOver, lease.ttl), fenceTimeout: lease.fenceTimeout)
+    }
+}
+
+/// The promises of a grant and the duties of a fence.
+package struct LeaseTerms: Hashable, Codable, Sendable {
+    /// A lease is promised to the fence, and to a successor of the agent's process, only for this long at a time. So a controller that has
+    /// replaced a long grant by a shorter one need not ask whether they know (``LeaseKeeper/left(_:after:at:)``).
+    package static let longestPromise = Duration.seconds(15)
+
+    /// How long a grant lasts, from the sending of the report it answers.
+    package var ttl: Duration
+    /// The bound from the end of the lease to the instant writes are impossible, on every path.
+    package var fenceTimeout: Duration
+
+    package init(ttl: Duration = .seconds(5), fenceTimeout: Duration = .seconds(2)) {
+        self.ttl = ttl
+        self.fenceTimeout = fenceTimeout
+    }
+
+    /// The terms that cover both.
+    package func union(_ other: LeaseTerms) -> LeaseTerms {
+        LeaseTerms(ttl: max(ttl, other.ttl), fenceTimeout: max(fenceTimeout, other.fenceTimeout))
+    }
+
+    /// How long after a grant no guardian can still write under it, measured by any clock: the guardian's clock may be
+    /// slow by `d` and this one fast by `d` (safety contract, 3.1 rule 3).
+    package var longestHold: Duration {
+        let bound = Int(Self.clockRateErrorPerMille)
+        if isPlanted(.waitsWithoutDrift) { return ttl + fenceTimeout }
+        return (ttl + fenceTimeout) * (1000 + bound) / (1000 - bound)
+    }
+
+    /// The bound `d` on one clock's rate error: 1 %. Quartz is a hundred times better; virtual machines are not.
+    private static let clockRateErrorPerMille = 10
+}

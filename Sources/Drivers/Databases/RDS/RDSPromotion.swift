@@ -1,0 +1,207 @@
+import AWS
+import AgentFile
+import AgentState
+import CloudServices
+import Domain
+import HTTP
+import Host
+import Ports
+import PostgreSQL
+
+/// Promotes a read replica of Amazon RDS, and waits until it takes writes.
+package struct RDSPromotion {
+    private let definition: RDSDefinition
+    private let client: RDSClient
+    private let order: PromotionOrder
+    /// `nil` where agents cannot log in to it.
+    private let place: String?
+    private let address: String?
+    private let end: LogPosition?
+    private let print: @Sendable (String) -> Void
+
+    /// - Parameters:
+    ///   - database: the database; `nil` is returned where it is not an instance of RDS.
+    ///   - name: its name in agent.yaml.
+    ///   - end: the end of its source's log, which it must have first.
+    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - directories: where the agent keeps its state.
+    ///   - environment: the variables of the agent.
+    ///   - print: prints a line.
+    /// - Throws: ``PortError/Code/rejected`` for what RDS cannot do.
+    package init?(
+        of database: DatabaseDefinition,
+        named name: DatabaseName,
+        after end: LogPosition?,
+        for origin: HookOrigin?,
+        noting directories: AgentDirectories,
+        environment: [String: String],
+        print: @escaping @Sendable (String) -> Void
+    ) throws(PortError) {
+        guard let rds = database.rds else { return nil }
+        guard end == nil || database.hasPlace else {
+            throw PortError(
+                .rejected,
+                "databases.\(name) needs a dsn_file to wait for a log position: add it, or remove at_least"
+            )
+        }
+        self.end = end
+        definition = rds.own
+        client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
+        order = PromotionOrder(name, for: origin, in: directories)
+        place = database.hasPlace ? try database.place.connectionString(of: name, in: environment) : nil
+        address = database.address
+        self.print = print
+    }
+
+    /// - Throws: ``PortError/Code/rejected``, with the reason why the instance does not take writes.
+    package func run() async throws(PortError) {
+        let present = try await look()
+        guard present.source != nil || order.acceptsPrimary else {
+            let cause = "\(name) is not a replica. If this move has promoted it, by another agent, skip the step"
+            throw PortError(
+                .rejected,
+                "\(cause); otherwise it lacks what was written elsewhere since then, and has to rejoin first"
+            )
+        }
+        if present.source != nil { try await waitForLog() }
+        let state = try await promote()
+        try await waitForWrites()
+        if definition.isMultiAZ == true, !state.isMultiAZ { await addZone() }
+        tell(state)
+    }
+
+    /// Whether it is done; `nil` where that is unknown.
+    package func isDone() async -> Bool? {
+        do throws(AWSFailure) {
+            let state = try await client.state()
+            let isPromoted = state.source == nil && state.isAvailable && order.acceptsPrimary
+            if isPromoted { tell(state) } else { print("not done: \(state.summary)") }
+            return isPromoted
+        } catch {
+            print("\(name): \(error.message)")
+            return nil
+        }
+    }
+
+    private var name: String { client.instance.name }
+
+    private func look() async throws(PortError) -> RDSInstance.State {
+        do throws(AWSFailure) { return try await outlasting(print, client.state) } catch {
+            throw PortError(error, about: name)
+        }
+    }
+
+    /// Waits until it has applied everything that its source wrote.
+    private func waitForLog() async throws(PortError) {
+        guard let end, let place else { return }
+        var pace = Pace()
+        while true {
+            let answer = await OwnThread.run { () -> Result<ReplicationState, PostgresFailure> in
+                Result { () throws(PostgresFailure) in try ReplicationState(of: place, within: .seconds(10)) }
+            }
+            switch answer {
+            case .success(.standby(let standby)):
+                if let replayed = standby.replayed, replayed >= end {
+                    return print("it has its source's log up to \(end)")
+                }
+                if pace.isDue { print("waiting until it has its source's log up to \(end)") }
+            case .success(let other):
+                // An earlier try has waited, and RDS is promoting it.
+                if order.wasGivenInEpoch { return }
+                throw PortError(.rejected, "dsn_file does not lead to the replica \(name): \(other.role)")
+            case .failure(let failure):
+                guard failure.mayPass else { throw PortError(.rejected, "\(name): \(failure.message)") }
+                if pace.isDue { print("waiting until it answers: \(failure.message)") }
+            }
+            await pace.pause()
+        }
+    }
+
+    /// RDS changes nothing during the backup that follows a promotion. Customers wait for this step, so it does not wait long.
+    private func addZone() async {
+        let deadline = SystemTime().instant + Self.longestWaitForZone
+        while true {
+            do throws(AWSFailure) {
+                _ = try await client.ask(client.instance.makingMultiAZ)
+                return print("it gets a standby in another zone")
+            } catch {
+                guard error.isPassing, SystemTime().instant < deadline else {
+                    return print(
+                        "it gets no standby in another zone now, and its check will remind you: \(error.message)"
+                    )
+                }
+            }
+        }
+    }
+
+    /// Waits until it is an instance of its own. It asks again while RDS is busy, for example with a backup.
+    private func promote() async throws(PortError) -> RDSInstance.State {
+        var (pace, isMarked, isAccepted) = (Pace(), false, false)
+        while true {
+            let state = try await look()
+            if state.source == nil, state.isAvailable { return state }
+            guard !state.hasFailed else {
+                throw PortError(.rejected, "\(name) cannot be promoted: it is \(state.status)")
+            }
+            if state.source != nil, !isAccepted {
+                // Another epoch may have begun while it waited.
+                try order.note()
+                if !isMarked { await mark(state) }
+                isMarked = true
+                do throws(AWSFailure) {
+                    let days = definition.backupDays ?? Self.usualBackupDays
+                    _ = try await client.ask(client.instance.promoting(keepingBackupsFor: days))
+                    isAccepted = true
+                } catch {
+                    guard error.isPassing else { throw PortError(error, about: name) }
+                    print(error.message)
+                }
+            }
+            if pace.isDue { print("waiting for the promotion: \(state.summary)") }
+            try? await Task.sleep(for: .seconds(2))
+        }
+    }
+
+    /// Leaves the time of the promotion, by which ``RDSRejoin`` knows the newer one of two instances. The promotion does not wait for
+    /// that.
+    private func mark(_ state: RDSInstance.State) async {
+        let tags = [RDSInstance.State.promotionTag: "\(SystemTime().wall)"]
+        do throws(AWSFailure) {
+            _ = try await client.ask(client.instance.tagging(state, tags), within: .seconds(5))
+        } catch {
+            print("it gets no tag with the time of its promotion, which postgres.rejoin needs: \(error.message)")
+        }
+    }
+
+    /// Its address may lead elsewhere for a moment.
+    private func waitForWrites() async throws(PortError) {
+        guard let place else { return }
+        var pace = Pace()
+        while true {
+            let answer = await OwnThread.run { () -> Result<ServerState, PostgresFailure> in
+                Result { () throws(PostgresFailure) in try ServerState(of: place, writes: true, within: .seconds(10)) }
+            }
+            switch answer {
+            case .success(let state) where state.writing != nil: return
+            case .success: if pace.isDue { print("waiting until it takes writes") }
+            case .failure(let failure):
+                guard failure.mayPass else { throw PortError(.rejected, "\(name): \(failure.message)") }
+                if pace.isDue { print("waiting until it takes writes: \(failure.message)") }
+            }
+            await pace.pause()
+        }
+    }
+
+    private func tell(_ state: RDSInstance.State) {
+        if let address = address ?? state.address { print("::output address=\(address)") }
+        print("\(name) takes writes")
+    }
+
+    private static let usualBackupDays = 7
+    private static let longestWaitForZone = Duration.seconds(60)
+}
+
+extension RDSInstance.State {
+    /// One phrase for people.
+    package var summary: String { "\(source.map { "replica of \($0)" } ?? "instance of its own"), \(status)" }
+}

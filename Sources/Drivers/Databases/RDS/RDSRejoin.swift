@@ -1,0 +1,278 @@
+import AWS
+import AgentFile
+import AgentState
+import CloudServices
+import Domain
+import HTTP
+import Host
+import Ports
+
+/// Puts a new read replica in the place of an old instance of Amazon RDS that another one has replaced. The old one is kept under
+/// another name, and stopped.
+///
+/// It can be interrupted at any moment and run again: each time it looks at what there is, and does what comes next.
+package struct RDSRejoin {
+    private let client: RDSClient
+    private let source: RDSClient
+    private let origin: HookOrigin?
+    private let directories: AgentDirectories
+    private let print: @Sendable (String) -> Void
+
+    /// - Parameters:
+    ///   - database: the database; `nil` is returned where it is not an instance of RDS.
+    ///   - name: its name in agent.yaml.
+    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - directories: where the agent keeps its state.
+    ///   - print: prints a line.
+    /// - Throws: ``PortError/Code/rejected`` when agent.yaml does not name the other instance.
+    package init?(
+        of database: DatabaseDefinition,
+        named name: DatabaseName,
+        for origin: HookOrigin?,
+        knowing directories: AgentDirectories,
+        print: @escaping @Sendable (String) -> Void
+    ) throws(PortError) {
+        guard let rds = database.rds else { return nil }
+        guard let source = database.sourceClient else {
+            let remedy = "write there which instance takes its place after a move"
+            throw PortError(.rejected, "databases.\(name).rds.source is missing: \(remedy)")
+        }
+        client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
+        self.source = source
+        self.origin = origin
+        self.directories = directories
+        self.print = print
+    }
+
+    /// - Throws: ``PortError/Code/rejected``, with the reason why it gets no replica in its place.
+    package func run() async throws(PortError) {
+        // An instance that must not be replaced need not wait for the other one.
+        do throws(AWSFailure) { try requireInactive() } catch { throw PortError(error, about: name) }
+        var (wait, wasThere) = (RDSWait(print: print), false)
+        while true {
+            do throws(AWSFailure) {
+                guard let news = try await advance(&wasThere) else { return }
+                await wait.pause(news)
+            } catch {
+                guard error.isPassing else { throw PortError(error, about: name) }
+                await wait.pause(error.message)
+            }
+        }
+    }
+
+    /// Whether it is done; `nil` where that is unknown.
+    package func isDone() async -> Bool? {
+        do throws(AWSFailure) {
+            let sight = try await look()
+            if let own = sight.own, sight.isFollowing, own.isAvailable, sight.lacking == nil {
+                tell(sight)
+                return true
+            }
+            print("not done: \(sight.own?.summary ?? "there is no instance \(name)")")
+            return false
+        } catch {
+            print("\(name): \(error.message)")
+            return nil
+        }
+    }
+
+    private var name: String { client.instance.name }
+
+    // MARK: Looking
+
+    private struct Sight {
+        /// The instance with the name of the old one.
+        var own: RDSInstance.State?
+        /// The old one under its new name.
+        var kept: RDSInstance.State?
+        /// The one that takes writes.
+        var leader: RDSInstance.State
+        var region: String
+
+        var isFollowing: Bool { own?.source == leader.reference(in: region) }
+
+        /// The parameter group that the replica does not have yet.
+        var lacking: String? { kept?.parameterGroup.flatMap { $0 == own?.parameterGroup ? nil : $0 } }
+    }
+
+    private func look() async throws(AWSFailure) -> Sight {
+        let (leader, all) = (try await source.state(), try await client.states())
+        return Sight(
+            own: all.first { $0.name == name },
+            // Their names end with a time.
+            kept: all.filter { $0.tags[Self.keptTag] == name && $0.name != name }.max { $0.name < $1.name },
+            leader: leader,
+            region: client.instance.region
+        )
+    }
+
+    // MARK: Steps
+
+    /// Does what comes next.
+    ///
+    /// - Parameter wasThere: whether the old instance has been seen. While it is renamed, RDS may show it by neither name.
+    /// - Returns: what it waits for; `nil` when all is done.
+    /// - Throws: why that cannot be done.
+    private func advance(_ wasThere: inout Bool) async throws(AWSFailure) -> String? {
+        let sight = try await look()
+        wasThere = wasThere || sight.own != nil || sight.kept != nil
+        try requireInactive()
+        if let source = sight.leader.source {
+            throw AWSFailure(
+                "\(sight.leader.name) takes no writes, because it replicates from \(source): promote it first"
+            )
+        }
+        guard let own = sight.own else {
+            if wasThere, sight.kept == nil { return "waiting for the old instance under its new name" }
+            return try await replace(sight)
+        }
+        return sight.isFollowing ? try await finish(own, sight) : try await retire(own, sight)
+    }
+
+    /// Gives the old instance another name.
+    private func retire(_ own: RDSInstance.State, _ sight: Sight) async throws(AWSFailure) -> String {
+        if let objection = own.objection(to: sight.leader, in: sight.region) { throw AWSFailure(objection) }
+        guard !own.isBeingRenamed else { return "waiting for the new name of the old instance" }
+        guard own.isAvailable else { return "waiting for the old instance: \(own.status)" }
+        guard sight.leader.isAvailable else { return "waiting for \(sight.leader.name): \(sight.leader.status)" }
+        let kept = Self.keptName(of: name, at: SystemTime().wall)
+        _ = try await client.ask(client.instance.tagging(own, [Self.keptTag: name]))
+        do throws(AWSFailure) { _ = try await client.ask(client.instance.renaming(to: kept)) } catch {
+            // The answer to the first try may have been lost.
+            guard try await look().own == nil else { throw error }
+        }
+        return "the old instance becomes \(kept), and keeps what was written only there"
+    }
+
+    /// Stops the old instance, and makes the new one.
+    private func replace(_ sight: Sight) async throws(AWSFailure) -> String {
+        guard let kept = sight.kept else {
+            let remedy =
+                "correct instance or region in agent.yaml, or make a replica of \(sight.leader.name) with this name"
+            throw AWSFailure("there is no instance \(name) in \(sight.region): \(remedy)")
+        }
+        guard kept.isAvailable || ["stopping", "stopped"].contains(kept.status) else {
+            return "waiting for \(kept.name): \(kept.status)"
+        }
+        await stop(kept)
+        var permission: String?
+        if let request = source.instance.permitting(replica: client.instance, of: sight.leader, like: kept) {
+            permission = try await source.presign(request)
+        }
+        _ = try await client.ask(client.instance.replicating(sight.leader, like: kept, by: permission))
+        return "making a replica of \(sight.leader.name)"
+    }
+
+    /// The new replica does not wait for that: RDS may refuse it for a while.
+    private func stop(_ kept: RDSInstance.State) async {
+        guard kept.isAvailable else { return }
+        do throws(AWSFailure) {
+            _ = try await client.ask(client.instance.neighbour(kept.name).stopping)
+            print("stopping \(kept.name)")
+        } catch {
+            print("\(kept.name) still runs: \(error.message)")
+        }
+    }
+
+    /// Waits for the new replica, and gives it the old one's parameter group.
+    private func finish(_ own: RDSInstance.State, _ sight: Sight) async throws(AWSFailure) -> String? {
+        guard !own.hasFailed else {
+            throw AWSFailure("the new replica cannot be used (\(own.status)): delete it, and run this again")
+        }
+        guard own.isAvailable else {
+            if let kept = sight.kept { await stop(kept) }
+            return "copying everything from \(sight.leader.name): \(own.status)"
+        }
+        if let group = sight.lacking {
+            do throws(AWSFailure) {
+                _ = try await client.ask(client.instance.setting(parameterGroup: group))
+                return "it gets the parameter group \(group)"
+            } catch {
+                guard !error.isPassing else { throw error }
+                print("it keeps the parameter group \(own.parameterGroup ?? "of its source"): \(error.message)")
+            }
+        } else if own.awaitsRestart, sight.kept != nil {
+            _ = try await client.ask(client.instance.restarting)
+            return "restarting it with its parameter group"
+        }
+        tell(sight)
+        return nil
+    }
+
+    private func tell(_ sight: Sight) {
+        if let kept = sight.kept {
+            print("::output kept=\(kept.name)")
+            if kept.isAvailable { print("\(kept.name) still runs, and has what was written only there: stop it") }
+        }
+        print("\(name) follows \(sight.leader.name)")
+    }
+
+    // MARK: Conditions
+
+    /// An instance that may write under the lease is not replaced, and nothing is replaced under an epoch that has ended (rules S1, S3).
+    /// Where both instances are in one region, either may take writes under its lease.
+    private func requireInactive() throws(AWSFailure) {
+        do throws(PortError) {
+            try origin?.requireCurrentEpoch(in: directories)
+            guard source.instance.region != client.instance.region, let application = try leased() else { return }
+            let message =
+                "this host holds the write lease of \(application), so the database of this region takes writes"
+            throw PortError(.rejected, message)
+        } catch {
+            throw AWSFailure(error.message)
+        }
+    }
+
+    /// By hand nobody says whose data the instance has: any application counts.
+    private func leased() throws(PortError) -> ApplicationID? {
+        let records: [LeaseRecord]
+        if let origin {
+            records = try LeaseRecord.read(directories.leaseFile(origin.application)).map { [$0] } ?? []
+        } else {
+            records = LeaseRecord.readAll(in: directories.runtime)
+        }
+        return records.first { $0.end > SystemTime().instant }?.lease?.application
+    }
+
+    // MARK: Names
+
+    /// The tag of an instance that is kept, with the name that it had.
+    private static let keptTag = RDSInstance.ownTags + "replaced"
+
+    /// At most 63 characters, without two hyphens in a row.
+    static func keptName(of name: String, at time: Timestamp) -> String {
+        let digits = time.description.filter(\.isNumber).prefix(14)
+        let beginning = String(name.prefix(39)).replacing(/-+$/, with: "")
+        return "\(beginning)-replaced-\(digits)"
+    }
+}
+
+extension RDSInstance.State {
+    /// When it was last promoted; `nil` if never by Holdfast.
+    var promotion: Timestamp? { tags[Self.promotionTag].flatMap { Timestamp($0) } }
+
+    static let promotionTag = RDSInstance.ownTags + "promoted"
+
+    /// Why it cannot make room for a replica of that one, which takes writes too.
+    fileprivate func objection(to leader: RDSInstance.State, in region: String) -> String? {
+        if let source {
+            return "it is a replica of \(source), not of \(leader.name): delete it, or correct source in agent.yaml"
+        }
+        let others = replicas.filter { $0 != leader.reference(in: region) }
+        if !others.isEmpty {
+            return
+                "\(others.joined(separator: ", ")) still replicates from it: delete that, and create it again from \(leader.name)"
+        }
+        // Nothing else shows which of the two has the newer data.
+        guard let time = leader.promotion, promotion.map({ $0 < time }) ?? true else {
+            return """
+                \(leader.name) was not promoted after it, so it may be the one that serves. Only if you have promoted \(leader.name) by other \
+                means, give that the tag \(Self.promotionTag) with the time, such as \(SystemTime().wall)
+                """
+        }
+        if leader.backupDays == 0 {
+            return "\(leader.name) has no automatic backups, without which RDS makes no replica"
+        }
+        return status == "stopped" ? "it is stopped, and RDS renames only what runs: start it first" : nil
+    }
+}

@@ -1,0 +1,311 @@
+import AgentFile
+import AgentState
+import Domain
+import Glibc
+import Host
+import Ports
+import PostgreSQL
+
+/// Promotes the standby of this host, and prints its results as hooks do.
+package struct DatabasePromotion {
+    private let promotion: Promotion
+    /// `nil` where agent.yaml does not say how to restart the server.
+    private let preparation: StandbyPreparation?
+    /// For a rollback, where agent.yaml says how to restart the server.
+    private let oldPrimary: ServerOrder?
+    private let order: PromotionOrder
+    private let place: String
+    private let address: String?
+    private let end: LogPosition?
+    private let source: String?
+    private let print: @Sendable (String) -> Void
+
+    /// - Parameters:
+    ///   - database: the database.
+    ///   - name: its name in agent.yaml.
+    ///   - end: the end of its source's log, where that is known: the standby first waits until it has everything.
+    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - directories: where the agent keeps its state.
+    ///   - environment: the variables of the agent.
+    ///   - print: prints a line.
+    /// - Throws: ``PortError/Code/rejected`` when its connection string cannot be read.
+    package init(
+        of database: DatabaseDefinition,
+        named name: DatabaseName,
+        after end: LogPosition?,
+        for origin: HookOrigin?,
+        noting directories: AgentDirectories,
+        environment: [String: String],
+        print: @escaping @Sendable (String) -> Void
+    ) throws(PortError) {
+        let place = try database.place.connectionString(of: name, in: environment)
+        let order = PromotionOrder(name, for: origin, in: directories)
+        // When a region is lost, its writes end with its lease, regardless of what the server reports. A spare's source
+        // is under the same lease.
+        let isPlanned = end != nil || origin?.isInPlace == true
+        let source = isPlanned ? try? database.server?.source?.connectionString(of: name, in: environment) : nil
+        let files = database.server.map { ServerFiles($0, tell: print) }
+        let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
+            if let source { try Self.requireFenced(source, of: place) }
+            do throws(PortError) {
+                try files?.requireRoomForTimeline()
+                try order.note()
+            } catch { throw PostgresFailure(.unfit, error.message) }
+            // After the note, so that a retry accepts a promotion by hand.
+            if let source, end == nil { try Self.requireMostAdvanced(among: source, at: place, named: name) }
+        }
+        let preparation = database.server.map { StandbyPreparation($0, at: place, tell: print) }
+        promotion = Promotion(at: place, after: end, note: note, help: preparation?.help, tell: print)
+        self.preparation = preparation
+        oldPrimary =
+            order.isRollback && database.server != nil
+            ? try ServerOrder(
+                on: database,
+                named: name,
+                for: origin,
+                knowing: directories,
+                environment: environment,
+                print: print
+            ) : nil
+        self.order = order
+        self.place = place
+        address = database.address
+        self.end = end
+        self.source = source
+        self.print = print
+    }
+
+    /// - Throws: ``PortError/Code/rejected``, with the reason why the server does not take writes, and will not.
+    package func run() async throws(PortError) {
+        if let oldPrimary { try await DatabaseUnfence(oldPrimary, isAlone: true).restoreOldPrimary() }
+        do throws(PostgresFailure) {
+            let wasOrdered = order.wasGiven || order.isRollback ? true : await waitForCharge()
+            tell(try await promotion.run(wasOrdered: wasOrdered))
+        } catch {
+            throw PortError(.rejected, error.message)
+        }
+        if let summary = await preparation?.summary { print("::output summary=\(summary)") }
+    }
+
+    /// Whether it is done; `nil` where that is unknown. Without an order it counts as not done, except for a person who
+    /// asks by hand.
+    package func isDone() -> Bool? {
+        do throws(PostgresFailure) {
+            let isFenced = (try? oldPrimary?.files().fence) != nil
+            guard order.acceptsPrimary || isInCharge == true, !isFenced, let outcome = try promotion.outcome() else {
+                let role = try? ReplicationState(of: place, within: Self.shortPatience).role
+                print("not done: \(role ?? "the server does not answer")")
+                return false
+            }
+            tell(outcome)
+            return true
+        } catch {
+            print(error.message)
+            return nil
+        }
+    }
+
+    /// Waits until the other servers show whether this one is the primary: one that was just fenced may still be
+    /// starting.
+    private func waitForCharge() async -> Bool {
+        var pace = Pace()
+        while true {
+            if let isInCharge { return isInCharge }
+            if pace.isDue { print("waiting for the other servers, to learn whether one of them is the primary") }
+            await pace.pause()
+        }
+    }
+
+    /// Whether it was promoted under the same epoch in place of the server that is fenced now, and no other was
+    /// promoted since; `nil` while another server does not answer.
+    private var isInCharge: Bool? {
+        guard let end, let source, order.wasGivenInEpoch,
+            case .primary(let own)? = try? ReplicationState(of: place, within: Self.shortPatience), own.end >= end,
+            let timeline = own.timeline, let others = try? ConnectionString(source).servers
+        else { return false }
+        var isCertain = true
+        for other in others {
+            guard let state = try? ReplicationState(of: other.text, within: Self.shortPatience),
+                let latest = state.timeline
+            else {
+                isCertain = false
+                continue
+            }
+            // Two servers that were promoted independently may have the same one.
+            guard latest < timeline || latest == timeline && state.hasNothingOfItsOwn else { return false }
+        }
+        return isCertain ? true : nil
+    }
+
+    /// `at_least` is the output of a fence. If that fenced another server than this one's source, the source still
+    /// takes writes, which would be lost.
+    private static func requireFenced(_ source: String, of place: String) throws(PostgresFailure) {
+        guard case .standby(let standby)? = try? ReplicationState(of: place, within: shortPatience) else { return }
+        for other in try ConnectionString(source).servers {
+            guard case .primary(let primary)? = try? ReplicationState(of: other.text, within: shortPatience),
+                // A server on an earlier timeline was replaced, and is not fenced yet.
+                primary.timeline ?? 0 >= standby.timeline ?? 0
+            else { continue }
+            let message = "the standby is not promoted: its source still takes writes; fence the source first"
+            throw PostgresFailure(.unfit, message)
+        }
+    }
+
+    /// Without `at_least` a spare is promoted with what it has. Another standby may have confirmed writes that it lacks.
+    private static func requireMostAdvanced(
+        among others: String,
+        at place: String,
+        named name: DatabaseName
+    ) throws(PostgresFailure) {
+        for other in try ConnectionString(others).servers {
+            guard case .standby(let ahead)? = try? ReplicationState(of: other.text, within: shortPatience),
+                case .standby(let own)? = try? ReplicationState(of: place, within: shortPatience),
+                own.system == ahead.system, let end = ahead.received, let received = own.received, end > received
+            else { continue }
+            let message = """
+                the standby is not promoted: another standby has \(received.gap(to: end)) bytes of WAL that it lacks; abort, and \
+                fail over to that one, or give those writes up: holdfast-agent database promote \(name), then retry
+                """
+            // One that is connected may still catch up.
+            throw PostgresFailure(own.isReceiving ? .late : .unfit, message)
+        }
+    }
+
+    /// A source that was stopped may not even refuse the connection.
+    private static let shortPatience = Duration.seconds(3)
+
+    private func tell(_ outcome: Promotion.Outcome) {
+        if let received = outcome.received { print("::output received=\(received)") }
+        if let timeline = outcome.timeline { print("::output timeline=\(timeline)") }
+        print("::output lsn=\(outcome.position)")
+        if let address { print("::output address=\(address)") }
+        let place = outcome.timeline.map { " on timeline \($0)" } ?? ""
+        print("takes writes\(place), log at \(outcome.position)")
+    }
+}
+
+/// On whose behalf a database was last ordered to be promoted, as stored on the agent's disk.
+struct PromotionOrder: Sendable {
+    private let path: String
+    /// Where it goes when that disk is full: a failover must not depend on room there.
+    private let fallback: String
+    private let origin: HookOrigin?
+    private let directories: AgentDirectories
+
+    init(_ database: DatabaseName, for origin: HookOrigin?, in directories: AgentDirectories) {
+        path = "\(directories.state)/promoted-\(database)"
+        fallback = "\(directories.runtime)/promoted-\(database)"
+        self.origin = origin
+        self.directories = directories
+    }
+
+    var isRollback: Bool { origin?.isRollback == true }
+
+    /// Whether a server that takes writes already counts as promoted.
+    var acceptsPrimary: Bool { origin == nil || isRollback || wasGiven }
+
+    var wasGiven: Bool { origin != nil && last.first == origin?.execution.rawValue }
+
+    /// By any execution.
+    var wasGivenInEpoch: Bool { origin != nil && last.dropFirst().first == origin?.epoch.description }
+
+    /// The execution, and its epoch.
+    private var last: [String] {
+        (TextFile.read(fallback) ?? TextFile.read(path))?.split(whereSeparator: \.isWhitespace).map(String.init) ?? []
+    }
+
+    /// An order that waited for long may be out of date: nothing is done under an epoch that has ended (rule S3).
+    func note() throws(PortError) {
+        guard let origin else { return }
+        do throws(PortError) {
+            try origin.requireCurrentEpoch(in: directories)
+            let bytes = Array("\(origin.execution) \(origin.epoch)\n".utf8)
+            do throws(PortError) {
+                try DurableFile.replace(path, with: bytes)
+                unlink(fallback)
+            } catch {
+                try DurableFile.replace(fallback, with: bytes)
+            }
+        } catch {
+            throw PortError(.rejected, "the standby is not promoted: \(error.message)")
+        }
+    }
+}
+
+/// Lets a standby that is to take over apply everything that it has received. Customers wait for it.
+actor StandbyPreparation {
+    private let files: ServerFiles
+    /// The connection string of the server.
+    private let place: String
+    /// The settings that were lower than at the source, with both values.
+    private var raised: [String] = []
+    private var endedSessions = 0
+
+    init(_ server: ServerDefinition, at place: String, tell: @escaping @Sendable (String) -> Void) {
+        files = ServerFiles(server, tell: tell)
+        self.place = place
+    }
+
+    /// What was done; `nil` where nothing was needed.
+    var summary: String? {
+        let settings = raised.isEmpty ? [] : ["restarted the standby to raise \(raised.joined(separator: ", "))"]
+        let sessions = endedSessions == 0 ? [] : [Self.news(ofEnding: endedSessions)]
+        return settings.isEmpty && sessions.isEmpty ? nil : (settings + sessions).joined(separator: "; ")
+    }
+
+    /// - Returns: whether the server was started again.
+    func help(_ trouble: Promotion.Trouble) async throws(PostgresFailure) -> Bool {
+        do throws(PortError) {
+            switch trouble {
+            case .paused: return try await raiseSettings()
+            case .heldUp:
+                endSessions()
+                return false
+            case .silent: return try await startAgain()
+            }
+        } catch {
+            throw PostgresFailure(error.code == .unavailable ? .late : .unfit, error.message)
+        }
+    }
+
+    /// A standby pauses when its source has raised settings that it has not, and shuts down when it is promoted like that
+    /// (PostgreSQL 15, 27.4.3).
+    private func raiseSettings() async throws(PortError) -> Bool {
+        guard let least = try? await files.control().leastSettings,
+            let own = try? ReplayObstacles(of: place, within: ServerOrder.patience).settings
+        else { return false }
+        let isLower = least.contains { name, value in own[name].map { $0 < value } ?? false }
+        if isLower { try await restart(with: least) }
+        return isLower
+    }
+
+    /// It may have shut down for that reason, or an earlier run was interrupted. Any other server stays as it is.
+    private func startAgain() async throws(PortError) -> Bool {
+        guard (try? await files.isRunning()) == false, let control = try? await files.control(),
+            try files.isStandby(control), try !files.isFenced
+        else { return false }
+        try await restart(with: control.leastSettings)
+        return true
+    }
+
+    private func restart(with settings: [String: Int]) async throws(PortError) {
+        let lock = try await files.lock()
+        raised += try await files.raiseSettings(to: settings)
+        try await files.stop()
+        try await files.start()
+        await files.unlock(lock)
+    }
+
+    /// A new `max_standby_streaming_delay` would not help: the replay reads its settings only when it goes on.
+    private func endSessions() {
+        guard let sessions = try? ReplayObstacles(of: place, within: ServerOrder.patience).sessions, !sessions.isEmpty
+        else { return }
+        let count = ServerProcesses(data: files.data).end(sessions: sessions)
+        endedSessions += count
+        if count > 0 { files.tell(Self.news(ofEnding: count)) }
+    }
+
+    private static func news(ofEnding count: Int) -> String {
+        "ended \(count == 1 ? "1 session" : "\(count) sessions") that held up the replay"
+    }
+}

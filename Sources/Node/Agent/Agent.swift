@@ -1,0 +1,426 @@
+import AgentCore
+import Domain
+import Logging
+import Ports
+
+/// One agent process. It feeds the state machine with events of the host and messages of controllers, and carries out
+/// the machine's orders. It decides nothing.
+package actor Agent {
+    private var ports: AgentPorts
+    private let workExecutor: (any TaskExecutor)?
+    private let logger: Logger
+    private var machine: AgentMachine
+    private var guarded: [ApplicationID: FenceLanes]
+    /// Fences that have come since the start.
+    private let newFences = WorkQueue<any Fence>()
+    /// Orders for applications that are not guarded here.
+    private let unguarded = WorkQueue<AgentMachine.Effect>()
+    private let running = WorkQueue<Work>()
+    private var wallOffset: Duration?
+    private var suspendedBefore: Duration?
+    /// Since when fences are being closed. If one takes longer than it promised, the supervisor's watchdog is no longer
+    /// fed.
+    private var closingSince: [ApplicationID: Instant] = [:]
+    /// Since when closed fences that were found open cannot be closed again.
+    private var doubtfulSince: [ApplicationID: Instant] = [:]
+
+    private enum Work: Sendable {
+        case check(AgentMachine.CheckKey, AssignedCheck)
+        case hook(HookOrder)
+    }
+
+    /// The recollection is what the memory held at the start, with the number of this process.
+    package init(
+        id: AgentID,
+        region: RegionID,
+        recollection: GuardianRecollection,
+        ports: AgentPorts,
+        logger: Logger
+    ) {
+        self.ports = ports
+        workExecutor = ports.workExecutor
+        self.logger = logger
+        let settings = AgentSettings(
+            id: id,
+            region: region,
+            fences: ports.fences.map(\.description),
+            recollection: recollection,
+            closingsAgain: Dictionary(
+                ports.fences.map { ($0.description.application, $0.closesAgainEvery) },
+                uniquingKeysWith: { first, _ in first }
+            )
+        )
+        machine = AgentMachine(settings)
+        _ = machine.handle(.promotionsChanged(ports.promotions), at: .boot)
+        guarded = Dictionary(
+            ports.fences.map { ($0.description.application, FenceLanes()) },
+            uniquingKeysWith: { first, _ in first }
+        )
+    }
+
+    /// Runs until it is cancelled. Leases are left to a successor. If none comes, the supervisor or the kernel closes
+    /// the fences when they end.
+    package func run() async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for fence in ports.fences {
+                group.addTask { try await self.workAt(fence) }
+            }
+            group.addTask { try await self.workUnguarded() }
+            group.addTask { await self.hearControllers() }
+            group.addTask { await self.carryOutWork() }
+            group.addTask { try await self.keepTime() }
+            group.addTask { try await self.workAtNewFences() }
+            _ = try await group.next()
+            group.cancelAll()
+        }
+    }
+
+    /// Announces a planned stop, after which this process comes back.
+    package func sayBye(backWithin bound: Duration) {
+        ports.link.send(.bye(AgentFarewell(process: machine.settings.recollection.process, backWithin: bound)), to: nil)
+    }
+
+    /// Takes up a changed configuration: other checks, and further fences, which begin closed. A fence that it has already stays
+    /// as it is.
+    package func adopt(checks: any CheckRunner, fences: [any Fence], promotions: [ApplicationID: Set<HookName>]) {
+        ports.checks = checks
+        handle(.promotionsChanged(promotions))
+        for fence in fences where guarded[fence.description.application] == nil {
+            ports.fences.append(fence)
+            guarded[fence.description.application] = FenceLanes()
+            newFences.add(fence)
+            handle(.fenceAdded(fence.description, closedAgainEvery: fence.closesAgainEvery))
+        }
+    }
+
+    // MARK: Feeding the machine
+
+    /// The only way into the machine.
+    private func handle(_ event: AgentMachine.Event) {
+        let now = ports.time.now.instant
+        feed(event, at: now)
+        ports.status.show(status(at: now))
+    }
+
+    private func feed(_ event: AgentMachine.Event, at now: Instant) {
+        for effect in machine.handle(event, at: now) { dispatch(effect) }
+    }
+
+    private func status(at now: Instant) -> AgentStatus {
+        AgentStatus(
+            agent: machine.settings.id,
+            region: machine.settings.region,
+            guardians: machine.guardians.values.map { GuardianStatus($0, at: now) }
+        )
+    }
+
+    private func hearControllers() async {
+        for await event in ports.link.events {
+            switch event {
+            case .connected(let controller):
+                logger.info("connected", metadata: ["controller": "\(controller)"])
+                handle(.connected(controller))
+            case .disconnected(let controller, let reason):
+                logger.warning("disconnected", metadata: ["controller": "\(controller)", "reason": "\(reason)"])
+            case .received(let controller, let message):
+                if case .refusal(let refusal) = message {
+                    logger.warning(
+                        "refused",
+                        metadata: ["controller": "\(controller)", "reason": "\(refusal.message)"]
+                    )
+                }
+                handle(.received(controller, message))
+            }
+        }
+    }
+
+    private func keepTime() async throws {
+        // Systemd must know that the agent is ready before the first lease is written: until then, no watchdog watches
+        // it.
+        ports.supervisor.ready()
+        handle(.started)
+        var wanted = ports.time.now.instant
+        while true {
+            let now = ports.time.now
+            feed(.hostMeasured(measure(now, wanted: wanted)), at: now.instant)
+            if wasSuspended() { feed(.hostResumed, at: now.instant) }
+            handle(.ticked)
+            if !isClosingOverdue(at: now.instant) { ports.supervisor.loopRan() }
+            wanted = min(machine.nextWake(after: now.instant), now.instant + Self.longestWait)
+            wanted = max(wanted, now.instant + Self.shortestWait)
+            try await ports.time.sleep(until: wanted)
+        }
+    }
+
+    private func isClosingOverdue(at now: Instant) -> Bool {
+        guard !closingSince.isEmpty || !doubtfulSince.isEmpty else { return false }
+        return ports.fences.filter { !$0.closesByDeadline }.map(\.description).contains { fence in
+            let isOverdue = closingSince[fence.application].map { $0 + fence.bound < now } ?? false
+            let isInDoubt = doubtfulSince[fence.application].map { $0 + Self.longestDoubt < now } ?? false
+            return isOverdue || isInDoubt
+        }
+    }
+
+    /// On a busy host, closing a fence again may fail for a moment. If it fails for longer than this, the supervisor
+    /// ends this process and closes the fence in its place.
+    private static var longestDoubt: Duration { .seconds(10) }
+
+    private static var shortestWait: Duration { .milliseconds(5) }
+    /// A jump of the wall clock is noticed within this time.
+    private static var longestWait: Duration { .milliseconds(250) }
+
+    private func measure(_ now: Moment, wanted: Instant) -> HostReport {
+        let offset = .milliseconds(now.wall.milliseconds) - now.instant.sinceBoot
+        let step = wallOffset.map { (offset - $0).wholeMilliseconds } ?? 0
+        wallOffset = offset
+        return HostReport(loopLag: max(.zero, now.instant - wanted), clockStepMilliseconds: step)
+    }
+
+    private func wasSuspended() -> Bool {
+        let suspended = ports.time.suspended
+        let before = suspendedBefore ?? suspended
+        // The value only grows: a reading that was delayed is too small, and the next one must not look like a
+        // suspension.
+        suspendedBefore = max(before, suspended)
+        return suspended - before > Self.shortestSuspension
+    }
+
+    /// The two clocks are read one after the other, and the agent may be delayed in between.
+    private static var shortestSuspension: Duration { .milliseconds(250) }
+
+    // MARK: Orders
+
+    private func dispatch(_ effect: AgentMachine.Effect) {
+        switch effect {
+        case .run(let key, let check): running.add(.check(key, check))
+        case .send(let message, let controller): ports.link.send(message, to: controller)
+        case .remember(let seen): memoryQueue(of: seen.application).add(effect)
+        case .saveLeaseForSuccessor(.some, let application), .open(let application, _),
+            .sendAfterFence(let application, _, _):
+            memoryQueue(of: application).add(effect)
+        case .carryOut(let order): memoryQueue(of: order.application).add(effect)
+        case .close(let application):
+            closingSince[application] = closingSince[application] ?? ports.time.now.instant
+            doubtfulSince[application] = nil
+            guarded[application]?.renewal = nil
+            guarded[application]?.fence.add(effect)
+        case .closeAgain(let application), .saveLeaseForSuccessor(nil, let application):
+            guarded[application]?.fence.add(effect)
+        case .extend(let application, let end):
+            guard guarded[application]?.storedEpoch == machine.guardians[application]?.highestEpoch else {
+                return memoryQueue(of: application).add(effect)
+            }
+            renew(application, until: end)
+        case .stopHook: unguarded.add(effect)
+        }
+    }
+
+    private func memoryQueue(of application: ApplicationID) -> WorkQueue<AgentMachine.Effect> {
+        guarded[application]?.memory ?? unguarded
+    }
+
+    private func renew(_ application: ApplicationID, until end: Instant) {
+        let waiting = guarded[application]?.renewal
+        guarded[application]?.renewal = max(waiting ?? end, end)
+        if waiting == nil { guarded[application]?.fence.add(.extend(application, until: end)) }
+    }
+
+    private func carryOutWork() async {
+        await withDiscardingTaskGroup { group in
+            for await work in running.items {
+                group.addTask { await self.carryOut(work) }
+            }
+        }
+    }
+
+    private func carryOut(_ work: Work) async {
+        switch work {
+        case .check(let key, let check):
+            let result = await aside { [checks = ports.checks] in await checks.run(check) }
+            // This changes no lease, so the status stays as it is.
+            feed(.checkEnded(key, result), at: ports.time.now.instant)
+        case .hook(let order):
+            // Another epoch may have begun while it waited.
+            if let refusal = machine.refusal(of: order) {
+                return handle(.hookEnded(HookStatus(key: order.key, state: .refused(refusal))))
+            }
+            let printed = WorkQueue<HookOutput>()
+            async let printing: Void = passOn(printed)
+            let status = await aside { [hooks = ports.hooks] in await hooks.carryOut(order) { printed.add($0) } }
+            printed.finish()
+            await printing
+            handle(.hookEnded(status))
+        }
+    }
+
+    /// Checks and hooks may block a thread, which must not be the one that renews leases.
+    private nonisolated func aside<Value: Sendable>(_ work: @Sendable () async -> Value) async -> Value {
+        await withTaskExecutorPreference(workExecutor, operation: work)
+    }
+
+    private func passOn(_ printed: WorkQueue<HookOutput>) async {
+        for await output in printed.items { handle(.hookPrinted(output)) }
+    }
+
+    // MARK: Fences and memory
+
+    private func workAtNewFences() async throws {
+        try await withThrowingDiscardingTaskGroup { group in
+            for await fence in newFences.items { group.addTask { try await self.workAt(fence) } }
+        }
+    }
+
+    private func workAt(_ fence: any Fence) async throws {
+        let application = fence.description.application
+        guard let lanes = guarded[application] else { return }
+        async let storing: Void = store(lanes.memory, for: application)
+        for await order in lanes.fence.items { await carryOut(order, at: fence, of: application) }
+        try await storing
+    }
+
+    private func carryOut(_ order: AgentMachine.Effect, at fence: any Fence, of application: ApplicationID) async {
+        switch order {
+        case .close: await fence.close()
+        case .saveLeaseForSuccessor: memoryQueue(of: application).add(order)
+        case .closeAgain: await closeAgain(fence)
+        case .open(_, let end):
+            // Orders from before the fence had to close are obsolete.
+            guard closingSince[application] == nil else { break }
+            let isOpen = await fence.open(until: end)
+            logger.notice("fence lifted", metadata: ["application": "\(application)", "open": "\(isOpen)"])
+            handle(.guardianTold(application, .fenceOpened(until: isOpen ? end : nil)))
+        case .extend:
+            guard let end = guarded[application]?.renewal, closingSince[application] == nil else { break }
+            guarded[application]?.renewal = nil
+            let renewal = await fence.extend(until: end)
+            if renewal == .afterLapse { handle(.guardianTold(application, .fenceLapsed)) }
+            handle(.guardianTold(application, .fenceOpened(until: renewal == .failed ? nil : end)))
+        case .sendAfterFence(_, let message, let controller): ports.link.send(message, to: controller)
+        case .remember, .carryOut, .run, .send, .stopHook: break
+        }
+    }
+
+    private func store(_ orders: WorkQueue<AgentMachine.Effect>, for application: ApplicationID) async throws {
+        var writes = PendingWrites(memory: ports.memory)
+        var epoch = machine.guardians[application]?.highestEpoch
+        for await order in orders.items {
+            switch order {
+            case .remember(let seen):
+                await writes.add(order)
+                epoch = seen.epoch
+            case .saveLeaseForSuccessor(let lease, _):
+                await writes.add(order)
+                if lease == nil { try await reportClosed(application, writes: &writes) }
+            case .open:
+                guard mayGoOn(application, ifStored: await writes.areDone(), epoch, writes) else { break }
+                guarded[application]?.fence.add(order)
+            // Where the stored lease cannot be renewed, the fence stays open all the same: a successor of this process then only finds one
+            // that ends earlier.
+            case .extend(_, let end):
+                guard mayGoOn(application, ifStored: await writes.areEpochsRemembered(), epoch, writes) else { break }
+                renew(application, until: end)
+            case .sendAfterFence: guarded[application]?.fence.add(order)
+            case .carryOut(let hook): await start(hook, writes: &writes)
+            case .close, .closeAgain, .run, .send, .stopHook: break
+            }
+        }
+    }
+
+    /// Opening waits until this has ended; closing is allowed meanwhile.
+    private func closeAgain(_ fence: any Fence) async {
+        let application = fence.description.application
+        let found = closingSince[application] == nil ? await fence.closeAgain() : .wasClosed
+        switch found {
+        case .wasClosed: doubtfulSince[application] = nil
+        case .wasOpen:
+            doubtfulSince[application] = nil
+            logger.critical(
+                "the closed fence was found open and is closed again: find out who opened it, writes were possible",
+                metadata: ["application": "\(application)"]
+            )
+        case .failed: doubtfulSince[application] = doubtfulSince[application] ?? ports.time.now.instant
+        }
+        handle(.fenceClosedAgain(application, found))
+    }
+
+    /// Whether an order to open or renew goes on to the fence. If it cannot, the fence closes.
+    private func mayGoOn(
+        _ application: ApplicationID,
+        ifStored isStored: Bool,
+        _ epoch: Epoch?,
+        _ writes: PendingWrites
+    ) -> Bool {
+        guard closingSince[application] == nil else { return false }
+        guard isStored else {
+            logger.error(
+                "the fence closes, or stays closed: this agent cannot write its state",
+                metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
+            )
+            handle(.guardianTold(application, .fenceOpened(until: nil)))
+            return false
+        }
+        guarded[application]?.storedEpoch = epoch
+        return true
+    }
+
+    /// The fence counts as closed once no successor of this process can find a lease to open it with: controllers then let another
+    /// region write (safety contract, 3.1 rule 3). Epochs that are not on disk yet change nothing about that.
+    private func reportClosed(_ application: ApplicationID, writes: inout PendingWrites) async throws {
+        var toldAt: Instant?
+        while await !writes.areLeasesLeft() {
+            let now = ports.time.now.instant
+            if toldAt.map({ $0 + Self.betweenComplaints <= now }) ?? true {
+                toldAt = now
+                logger.error(
+                    "the fence is closed, but controllers must not be told: the old lease cannot be removed",
+                    metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
+                )
+            }
+            try await ports.time.sleep(until: now + .milliseconds(100))
+        }
+        closingSince[application] = nil
+        logger.notice("fenced", metadata: ["application": "\(application)"])
+        handle(.guardianTold(application, .fenceClosed))
+    }
+
+    private func workUnguarded() async throws {
+        var writes = PendingWrites(memory: ports.memory)
+        for await order in unguarded.items {
+            switch order {
+            case .remember: await writes.add(order)
+            case .carryOut(let hook): await start(hook, writes: &writes)
+            case .stopHook(let key): await ports.hooks.stop(key)
+            case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .sendAfterFence, .run, .send: break
+            }
+        }
+    }
+
+    /// The highest term and epoch that an order has shown are on disk before the order runs.
+    private func start(_ hook: HookOrder, writes: inout PendingWrites) async {
+        guard await writes.areDone() else {
+            let refusal = Refusal(.unavailable, "this agent cannot write its state to disk")
+            return handle(.hookEnded(HookStatus(key: hook.key, state: .refused(refusal))))
+        }
+        running.add(.hook(hook))
+    }
+
+    private static var betweenComplaints: Duration { .seconds(10) }
+}
+
+extension GuardianStatus {
+    fileprivate init(_ guardian: Guardian, at now: Instant) {
+        let leaseEnd = guardian.leaseEnd(at: now)
+        self.init(
+            application: guardian.application,
+            epoch: guardian.highestEpoch,
+            isFenced: !guardian.fenceState.allowsWrites || leaseEnd != nil && guardian.openUntil(at: now) == nil,
+            leaseEnd: leaseEnd,
+            activeUntil: guardian.isActive(at: now) ? guardian.openUntil(at: now) : nil,
+            margin: guardian.margin(at: now),
+            timesFoundOpen: guardian.timesFoundOpen
+        )
+        fencedSince = guardian.fenceState.fencedSince
+        isDeposed = guardian.assignment.map { $0.region != guardian.region } ?? false
+        unplannedClosings = guardian.unplannedClosings
+    }
+}

@@ -1,0 +1,60 @@
+import AgentCore
+import Domain
+import Ports
+
+/// What must be on disk before the next step may happen. A write that fails is tried again.
+struct PendingWrites: Sendable {
+    private let memory: any GuardianMemory
+    private var seen: [ApplicationID: HighestSeen] = [:]
+    private var pendingLeases: [ApplicationID: InheritedLease?] = [:]
+
+    /// Why the last write that failed did.
+    private(set) var failure = ""
+
+    init(memory: any GuardianMemory) { self.memory = memory }
+
+    mutating func add(_ order: AgentMachine.Effect) async {
+        switch order {
+        case .remember(let newer): seen[newer.application] = newer
+        case .saveLeaseForSuccessor(let lease, let application): pendingLeases[application] = .some(lease)
+        case .run, .send, .close, .closeAgain, .open, .extend, .sendAfterFence, .carryOut, .stopHook: return
+        }
+        _ = await areDone()
+    }
+
+    /// Makes the pending writes. Returns whether all are done.
+    mutating func areDone() async -> Bool {
+        guard await areEpochsRemembered() else { return false }
+        return await areLeasesLeft()
+    }
+
+    /// Returns whether the highest epochs and terms are on disk.
+    mutating func areEpochsRemembered() async -> Bool {
+        await tryWriting { writes throws(PortError) in
+            for application in writes.seen.keys.sorted() {
+                if let newer = writes.seen[application] { try await writes.memory.remember(newer) }
+                writes.seen[application] = nil
+            }
+        }
+    }
+
+    /// Returns whether a successor finds the leases that it may go on with, and no others.
+    mutating func areLeasesLeft() async -> Bool {
+        await tryWriting { writes throws(PortError) in
+            for application in writes.pendingLeases.keys.sorted() {
+                if let lease = writes.pendingLeases[application] {
+                    try await writes.memory.saveLeaseForSuccessor(lease, of: application)
+                }
+                writes.pendingLeases[application] = nil
+            }
+        }
+    }
+
+    private mutating func tryWriting(_ write: (inout PendingWrites) async throws(PortError) -> Void) async -> Bool {
+        do throws(PortError) { try await write(&self) } catch {
+            failure = error.message
+            return false
+        }
+        return true
+    }
+}

@@ -1,0 +1,129 @@
+import Hooks
+import StatusEndpoint
+import AgentFile
+import Databases
+import Domain
+import HTTP
+import Ports
+
+/// Runs all kinds of checks that agents know.
+package struct LocalCheckRunner: CheckRunner {
+    let web: WebClient
+    private let probe: any WebProbe
+    private let dialer: Dialer
+    private let hooks: [HookName: HookDefinition]
+    let databases: DatabaseLooks
+    let backups: BackupLooks
+    let services: [ServiceName: ServiceDefinition]
+    let parameters: [ParameterName: ParameterDefinition]
+    let serials = KnownSerials()
+    let zones = KnownZones()
+    private(set) var status: StatusServer?
+
+    /// - Parameters:
+    ///   - hooks: those that agent.yaml defines; a check can run no others.
+    ///   - databases: those that agent.yaml defines; a check can ask no others.
+    ///   - backups: likewise.
+    ///   - services: likewise.
+    ///   - parameters: likewise.
+    ///   - environment: variables that may contain connection strings.
+    ///   - dialer: opens the connections.
+    package init(
+        hooks: [HookName: HookDefinition] = [:],
+        databases: [DatabaseName: DatabaseDefinition] = [:],
+        backups: [BackupName: BackupDefinition] = [:],
+        services: [ServiceName: ServiceDefinition] = [:],
+        parameters: [ParameterName: ParameterDefinition] = [:],
+        environment: [String: String] = [:],
+        dialer: Dialer = Dialer()
+    ) {
+        self.databases = DatabaseLooks(databases, environment: environment)
+        web = WebClient(dialer: dialer)
+        self.backups = BackupLooks(backups, over: web)
+        self.services = services
+        self.parameters = parameters
+        self.hooks = hooks
+        self.dialer = dialer
+        probe = NetworkWebProbe(over: web)
+    }
+
+    /// The same for a running agent, of which some checks tell others how it stands.
+    package func knowing(_ status: StatusServer) -> LocalCheckRunner {
+        var runner = self
+        runner.status = status
+        return runner
+    }
+
+    package func run(_ check: AssignedCheck) async -> Observation {
+        switch check.uses.kind {
+        case .http: await askWeb(check)
+        case .tcp: await connect(check)
+        case .dns: await askNameServer(check)
+        case .hook: await runHook(check)
+        case .postgres: await lookAtServer(check)
+        case .postgresReplication: await addingZones(to: await lookAtReplication(check), check)
+        case .backup: await lookAtBackups(check)
+        case .cloudWatchAlarm: await lookAtAlarm(check)
+        case .cloudWatchMetric: await lookAtMetric(check)
+        case .cloudWatchLogs: await searchLogs(check)
+        case .cloudFront: await lookAtDistribution(check)
+        case .manifest: await compareWithManifest(check)
+        case .bucket: await lookAtBucket(check)
+        case .parameter: await lookAtParameter(check)
+        case .cloudFormation: await compareStack(check)
+        case .steering: await publishActivity(check)
+        case nil: .notRun("this agent does not know the check \(check.uses): update the agent")
+        }
+    }
+
+    func definition(of hook: HookName) -> HookDefinition? { hooks[hook] }
+
+    private func askWeb(_ check: AssignedCheck) async -> Observation {
+        guard let request = WebRequest(check.with, timeout: check.timeout) else {
+            return .notRun("the check names no url")
+        }
+        let observation = await probe.probe(request, pinnedAddress: nil)
+        // The server is alive and refuses only the agents: another region would do the same.
+        guard observation.outcome == .failed, observation.figures["status"] == 429 else { return observation }
+        return observation.warning(
+            "status 429: agents ask too often; exempt their addresses from the limit, or raise `every`"
+        )
+    }
+
+    private func connect(_ check: AssignedCheck) async -> Observation {
+        let place = check.with["address"]?.scalarText.flatMap { HostAndPort($0) }
+        let portText = check.with["port"]?.scalarText
+        guard let host = place?.host ?? check.with["host"]?.scalarText,
+            let port = place?.port ?? portText.flatMap({ UInt16($0) })
+        else { return .notRun("the check names no host and port") }
+        let start = ContinuousClock.now
+        switch await dialer.connect(to: host, port: port, within: check.timeout) {
+        case .success(let connection):
+            // MySQL blocks a host after too many connections that end without a log-in.
+            let found = port == MySQLLogin.port ? await MySQLLogin.run(on: connection, within: check.timeout) : nil
+            connection.channel.close(promise: nil)
+            var figures = ["connect_ms": connection.connect.inMilliseconds]
+            figures["dns_ms"] = connection.lookUp?.inMilliseconds
+            return Observation(
+                outcome: .passed,
+                summary: found ?? "connected to \(connection.address)",
+                took: ContinuousClock.now - start,
+                figures: figures
+            )
+        case .failure(let failure) where failure.isRefused && check.with["allow_refused"] == .flag(true):
+            let summary = "\(host) is reachable, and nothing listens on port \(port)"
+            return Observation(outcome: .passed, summary: summary, took: ContinuousClock.now - start)
+        case .failure(let failure):
+            return Observation(
+                outcome: failure.isOurs ? .notRun : .failed,
+                summary: failure.message,
+                took: ContinuousClock.now - start
+            )
+        }
+    }
+}
+
+extension Observation {
+    /// A check that could not even start.
+    static func notRun(_ reason: String) -> Observation { Observation(outcome: .notRun, summary: reason, took: .zero) }
+}

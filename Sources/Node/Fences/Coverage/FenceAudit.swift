@@ -1,0 +1,174 @@
+import StatusEndpoint
+import AgentFile
+import AgentState
+import Databases
+import Domain
+import Host
+import Logging
+import Ports
+import PostgreSQL
+
+/// Measures whether one fence does what it promises: who can bypass it, and whether a server of this host commits while it is closed.
+package actor FenceAudit {
+    /// What it has found.
+    package struct Findings: Hashable, Sendable {
+        /// How clients can go on writing while the fence is closed, each with its fix.
+        package var gaps: [String] = []
+        /// Why that cannot be told.
+        package var blindSpots: [String] = []
+        package var breach: FenceBreach?
+
+        package init(gaps: [String] = [], blindSpots: [String] = []) {
+            (self.gaps, self.blindSpots) = (gaps, blindSpots)
+        }
+
+        /// In one line; `nil` without gaps.
+        package var summaryOfGaps: String? {
+            gaps.first.map { gaps.count > 1 ? "\($0) (holdfast-agent --check lists \(gaps.count - 1) more)" : $0 }
+        }
+    }
+
+    /// What the audit of a running agent needs to stop a split brain.
+    package struct Guarding: Sendable {
+        let directories: AgentDirectories
+        let status: StatusServer
+        let log: Logger
+
+        package init(_ directories: AgentDirectories, _ status: StatusServer, log: Logger) {
+            (self.directories, self.status, self.log) = (directories, status, log)
+        }
+    }
+
+    private struct Server {
+        let name: DatabaseName
+        let probe: ActivityProbe
+        let coverage: ServerCoverage?
+        let splitBrain: SplitBrainGuard?
+        /// What a server does not tell now is as it was known before.
+        var known = Findings()
+    }
+
+    private let fence: any Fence
+    private var servers: [Server] = []
+    private let clock = SystemTime()
+
+    /// - Parameters:
+    ///   - fence: the fence.
+    ///   - definition: what it was made of.
+    ///   - databases: all that agent.yaml defines.
+    ///   - environment: variables that may contain connection strings.
+    ///   - guarding: `nil` where nothing may be changed.
+    package init(
+        of fence: any Fence,
+        _ definition: FenceDefinition,
+        databases: [DatabaseName: DatabaseDefinition],
+        environment: [String: String],
+        guarding: Guarding? = nil
+    ) {
+        self.fence = fence
+        let application = fence.description.application
+        for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
+            guard database.isBehind(definition, of: application, named: name, in: environment) else { continue }
+            let probe = ActivityProbe { () throws(PostgresFailure) in
+                do throws(PortError) { return try database.place.connectionString(of: name, in: environment) } catch {
+                    throw PostgresFailure(.unusable, error.message)
+                }
+            }
+            let port = database.connection(named: name, in: environment)?.port
+            let coverage = (fence as? LayeredFence).map {
+                ServerCoverage(of: name, by: $0, probe, dialledPort: port, ignoring: definition.ignoredClients ?? [])
+            }
+            let splitBrain = guarding?.splitBrainGuard(for: database, named: name, behind: definition, in: environment)
+            servers.append(Server(name: name, probe: probe, coverage: coverage, splitBrain: splitBrain))
+        }
+    }
+
+    var hasServers: Bool { !servers.isEmpty }
+
+    /// Samples each server once. Not to be called again before it has returned.
+    package func run() async -> Findings {
+        var findings = Findings()
+        for index in servers.indices {
+            if let known = await review(servers[index]) { servers[index].known = known }
+            findings.gaps += servers[index].known.gaps
+            findings.blindSpots += servers[index].known.blindSpots
+            let breaches = [findings.breach, await servers[index].splitBrain?.breach].compactMap(\.self)
+            findings.breach = breaches.max { $0.at < $1.at }
+        }
+        findings.gaps += await (fence as? PostgresFence)?.uncoveredWrites() ?? []
+        return findings
+    }
+
+    private func review(_ server: Server) async -> Findings? {
+        let (asked, probe) = (clock.instant, server.probe)
+        let sample: @Sendable () async -> ServerActivity? = {
+            await OwnThread.run { () -> ServerActivity? in try? probe.sample(within: Self.patience) }
+        }
+        let sampled = if let splitBrain = server.splitBrain { await splitBrain.review(sample) } else { await sample() }
+        guard let activity = sampled, let coverage = server.coverage else { return nil }
+        let blindness =
+            "the agent's role cannot see the sessions of database \(server.name), so the fence is not verified: GRANT pg_monitor to it"
+        return Findings(
+            gaps: await coverage.gaps(in: activity, asked: asked),
+            blindSpots: activity.sessions == nil ? [blindness] : []
+        )
+    }
+
+    private static let patience = Duration.seconds(5)
+}
+
+extension FenceAudit.Guarding {
+    fileprivate func splitBrainGuard(
+        for database: DatabaseDefinition,
+        named name: DatabaseName,
+        behind fence: FenceDefinition,
+        in environment: [String: String]
+    ) -> SplitBrainGuard? {
+        let order = try? ServerOrder(
+            on: database,
+            named: name,
+            for: nil,
+            knowing: directories,
+            environment: environment
+        ) { [log] in
+            log.warning("guarding against split brain", metadata: ["database": "\(name)", "news": "\($0)"])
+        }
+        guard let order, let application = database.server?.application else { return nil }
+        return SplitBrainGuard(order) { [status] in
+            guard let guardian = status.guardian(of: application), guardian.epoch > 0 else { return .undecided }
+            guard let since = guardian.fencedSince else { return guardian.leaseEnd == nil ? .undecided : .holdsLease }
+            // Another agent of the region may keep a fence inside the database open.
+            return fence.kind == .postgres && !guardian.isDeposed
+                ? .undecided : .fenced(since: since, isDeposed: guardian.isDeposed)
+        }
+    }
+}
+
+extension DatabaseDefinition {
+    /// Whether it is a server of this host that the application's fence is meant to guard.
+    package func isBehind(
+        _ fence: FenceDefinition,
+        of application: ApplicationID,
+        named name: DatabaseName,
+        in environment: [String: String]
+    ) -> Bool {
+        if let server { return server.application == application }
+        guard fence.kind == .nftables, rds == nil, let connection = connection(named: name, in: environment) else {
+            return false
+        }
+        let isHere = connection.isLocal || connection.host.map(HostAddresses.all.contains) == true
+        return isHere && fence.ports?.contains(connection.port) == true
+    }
+
+    /// Whether a promotion on this host works while the fence's ports are closed.
+    package func isPromoted(behind fence: FenceDefinition, named name: DatabaseName, in environment: [String: String])
+        -> Bool
+    {
+        fence.kind == .nftables && server != nil && connection(named: name, in: environment)?.usesSocket == true
+    }
+
+    /// `nil` where it cannot be read.
+    package func connection(named name: DatabaseName, in environment: [String: String]) -> ConnectionString? {
+        (try? place.connectionString(of: name, in: environment)).flatMap { try? ConnectionString($0) }
+    }
+}

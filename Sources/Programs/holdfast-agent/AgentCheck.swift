@@ -1,0 +1,150 @@
+import Fences
+import CloudServices
+import ConfigurationFile
+import Domain
+import FoundationEssentials
+import Glibc
+import Host
+import LineTransport
+import Logging
+import Ports
+import TLS
+
+/// holdfast-agent --check: tries what agent.yaml names, and starts nothing.
+///
+/// An agent that runs by the same file is not disturbed: no fence is touched, no lock taken, and no controller told hello.
+struct AgentCheck {
+    private let path: String
+    private let clock = SystemTime()
+    private let environment = ProcessInfo.processInfo.environment
+    private let quiet = Logger(label: "holdfast-agent") { _ in SwiftLogNoOpLogHandler() }
+
+    init(of path: String) { self.path = path }
+
+    /// Prints a line for each thing.
+    ///
+    /// - Returns: whether an agent can work by this file.
+    func run() async -> Bool {
+        var report = SetupReport(of: path)
+        let file: AgentConfiguration
+        do throws(PortError) { file = try ConfigurationFile.read(AgentConfiguration.self, from: path) } catch {
+            report.add(.error(error.message))
+            return false
+        }
+        report.add(.configuration(path))
+        if geteuid() != 0 {
+            report.add(
+                .warning("this user is not root, as which the agent's unit runs it: sudo holdfast-agent --check")
+            )
+        }
+        var tls: (cluster: String, context: TLSContext)?
+        await report.add { () throws(PortError) in
+            let certificates = file.certificates(beside: path)
+            let agent = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
+            let (context, findings) = certificates.tried(of: "agent \(agent.region) \(agent.id)", at: clock.wall)
+            tls = context.map { (agent.cluster, $0) }
+            return findings
+        }
+        let directories = file.fencing.directories
+        let running = directories.areInUse ? "a running agent" : nil
+        report.add(.directory("state_dir", directories.state, heldBy: running))
+        report.add(.directory("runtime_dir", directories.runtime, heldBy: running))
+        await report.add { () throws(PortError) in
+            let address = try file.statusAddress
+            return [.address("status_listen", address, heldBy: running, requireFree: address.requireFree)]
+        }
+        await report.add { () async throws(PortError) in
+            let addresses = try file.controllerAddresses
+            guard let tls else { return [.warning("controllers: not tried without a certificate that works")] }
+            return await controllers(
+                at: addresses,
+                ControllerProbe(cluster: tls.cluster, tls: tls.context, clock: clock)
+            )
+        }
+        await tryEquipment(of: file, &report)
+        return !report.hasErrors
+    }
+
+    // MARK: Controllers
+
+    private func controllers(at addresses: [NetworkAddress], _ probe: ControllerProbe) async -> [SetupFinding] {
+        let sights = await withTaskGroup(of: (NetworkAddress, Result<ControllerProbe.Sight, PortError>).self) { group in
+            for address in addresses {
+                group.addTask {
+                    // Awaited first: optimised by Swift 6.3, a task's tuple is spoilt by an `await` within it.
+                    let sight: Result<ControllerProbe.Sight, PortError>
+                    do throws(PortError) { sight = .success(try await probe.look(at: address)) } catch {
+                        sight = .failure(error)
+                    }
+                    return (address, sight)
+                }
+            }
+            return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
+        }
+        var seen: [ControllerID: NetworkAddress] = [:]
+        return addresses.compactMap { address in
+            switch sights[address] {
+            case .success(let sight):
+                if let other = seen.updateValue(address, forKey: sight.controller) {
+                    return .error(
+                        "controllers: \(other) and \(address) are both \(sight.controller): remove one of them"
+                    )
+                }
+                return finding(sight, at: address)
+            case .failure(let error): return .error("controllers: \(address): \(error.message)")
+            case nil: return nil
+            }
+        }
+    }
+
+    private func finding(_ sight: ControllerProbe.Sight, at address: NetworkAddress) -> SetupFinding {
+        let name = "controllers: \(address) is \(sight.controller) and lets this agent in"
+        let lead = sight.clockLead.components.seconds
+        // A controller of an older version tells a random time. With clocks so far apart, neither certificate would be valid.
+        guard abs(lead) < 366 * 86_400 else { return .ok(name) }
+        // It tells whole seconds, and the handshake takes its time.
+        guard abs(lead) > 5 else { return .ok("\(name); the clocks agree") }
+        let difference = "\(Duration.seconds(abs(lead)).text) \(lead < 0 ? "behind" : "ahead of") this host's"
+        return .warning("\(name), but its clock is \(difference): synchronise both, for example with chrony")
+    }
+
+    // MARK: Fences, hooks and what else runbooks use
+
+    private func tryEquipment(of file: AgentConfiguration, _ report: inout SetupReport) async {
+        let supervision = await file.supervision(watchdog: nil)
+        for (application, definition) in (file.fencing.fences ?? [:]).sorted(by: { $0.key < $1.key }) {
+            await report.add { () async throws(PortError) in
+                let fence = try definition.makeFence(for: application, supervision: supervision, log: quiet)
+                let findings = await definition.findings(of: fence, in: environment)
+                guard definition.closesPorts else { return findings }
+                let databases = (try? file.databaseDefinitions) ?? [:]
+                let audit = FenceAudit(of: fence, definition, databases: databases, environment: environment)
+                return await findings + audit.findings(at: "fences.\(application)")
+            }
+        }
+        await report.add { () throws(PortError) in
+            try file.hookDefinitions.sorted { $0.key < $1.key }.map { $1.finding(named: $0, in: environment) }
+        }
+        await report.add { () async throws(PortError) in
+            var findings: [SetupFinding] = []
+            for (name, database) in try file.databaseDefinitions.sorted(by: { $0.key < $1.key }) {
+                findings += await database.findings(of: name, in: environment, beside: file.fencing.fences ?? [:])
+            }
+            return findings
+        }
+        await report.add { () async throws(PortError) in
+            var findings: [SetupFinding] = []
+            for (name, backup) in try file.backupDefinitions.sorted(by: { $0.key < $1.key }) {
+                findings += await backup.findings(of: name)
+            }
+            for (name, parameter) in try file.parameterDefinitions.sorted(by: { $0.key < $1.key }) {
+                findings.append(await parameter.finding(named: name))
+            }
+            for (name, service) in try file.serviceDefinitions.sorted(by: { $0.key < $1.key }) {
+                let order = ServiceOrder(name, [:], environment: environment) { _ in }
+                findings.append(await service.finding(of: order))
+            }
+            return findings
+        }
+    }
+}

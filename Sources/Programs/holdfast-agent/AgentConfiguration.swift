@@ -1,0 +1,162 @@
+import Fences
+import Hooks
+import AgentFile
+import ConfigurationFile
+import Domain
+import Host
+import LineTransport
+import Ports
+
+/// agent.yaml. Its resources, and what closes fences, stand in parts of their own, which some processes read alone.
+typealias AgentConfiguration = SideBySide<AgentKeys, SideBySide<AgentResources, FencingConfiguration>>
+
+/// What only the agent itself needs of it.
+struct AgentKeys: Codable {
+    /// What the agent's certificate says too.
+    var cluster: String?
+    var id: AgentID?
+    var region: RegionID?
+    /// One address of each controller.
+    var controllers: [String]
+    var tls: CertificateSection?
+    /// The address for `/active` and `/lease`.
+    var statusListen: String?
+    /// The systemd unit that supervises this agent. Its settings determine the bound of a command fence.
+    var unit: ConfiguredPath?
+    var hooks: [HookName: HookDefinition]?
+
+    private enum CodingKeys: String, CodingKey {
+        case cluster, id, region, controllers, tls, hooks, unit
+        case statusListen = "status_listen"
+    }
+}
+
+/// Each part is validated only when it is needed: a mistake in another one must not keep a fence from closing.
+extension AgentConfiguration {
+    static var usualPath: String { "/etc/holdfast/agent.yaml" }
+
+    /// Reads the file and takes from it what is needed. A mistake is reported with its line.
+    static func read<Value>(
+        _ path: String,
+        _ take: (AgentConfiguration) throws(PortError) -> Value
+    ) throws(PortError) -> Value {
+        let file = try ConfigurationFile.read(AgentConfiguration.self, from: path)
+        do throws(PortError) { return try take(file) } catch { throw ConfigurationFile.located(error, in: path) }
+    }
+
+    /// The part that a process needs which only closes fences.
+    var fencing: FencingConfiguration {
+        get { shared.shared }
+        set { shared.shared = newValue }
+    }
+
+    private var resources: AgentResources { shared.own }
+
+    /// Those that it names, and the usual ones beside it.
+    func certificates(beside path: String) -> CertificateFiles {
+        CertificateFiles(own.tls, of: "agent", beside: path)
+    }
+
+    var controllerAddresses: [NetworkAddress] {
+        get throws(PortError) {
+            var addresses: [NetworkAddress] = []
+            for text in own.controllers { addresses.append(try NetworkAddress(text, of: "controllers")) }
+            guard !addresses.isEmpty else {
+                throw PortError(.rejected, "controllers: name the address of at least one controller")
+            }
+            return addresses
+        }
+    }
+
+    var statusAddress: NetworkAddress {
+        get throws(PortError) { try NetworkAddress(own.statusListen ?? "127.0.0.1:7422", of: "status_listen") }
+    }
+
+    /// The supervision on which commands that close a fence can rely, given the watchdog interval that this process got
+    /// at its start, if any.
+    func supervision(watchdog: Duration?) async -> Result<Supervision, SupervisionDefect> {
+        guard (fencing.fences ?? [:]).values.contains(where: \.needsSupervision) else {
+            return .failure(SupervisionDefect("no fence relies on it"))
+        }
+        if let defect = await HostView.defect() { return .failure(SupervisionDefect(defect)) }
+        // A shell may belong to a service too, which does not supervise an agent that is started there.
+        let running = watchdog == nil ? nil : ServiceUnit.own
+        let path = own.unit?.path ?? running ?? ServiceUnit.usualPath
+        guard let unitInForce = await ServiceUnit.inForce(path) else {
+            return .failure(SupervisionDefect("the unit \(path) cannot be read: name the agent's as `unit`"))
+        }
+        return Supervision.promised(by: unitInForce, watchdog: watchdog)
+    }
+
+    var hookDefinitions: [HookName: HookDefinition] {
+        get throws(PortError) {
+            let hooks = own.hooks ?? [:]
+            if let taken = hooks.keys.sorted().first(where: \.isReserved) {
+                let prefix = taken.rawValue.prefix { $0 != "." }
+                throw PortError(
+                    .rejected,
+                    "hooks.\(taken): the agent's own hooks have names that begin with \(prefix).; rename it"
+                )
+            }
+            return hooks
+        }
+    }
+
+    var databaseDefinitions: [DatabaseName: DatabaseDefinition] {
+        get throws(PortError) {
+            let databases = resources.databases ?? [:]
+            for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
+                let key = "databases.\(name)"
+                try require(DatabaseAction.allCases.flatMap { $0.hooks(for: name) }, at: key)
+                if let application = database.server?.application, fencing.fences?[application] == nil {
+                    let remedy = "name one of this file's fences, under whose lease the server takes writes"
+                    throw PortError(.rejected, "\(key).server.application: \(application) has no fence; \(remedy)")
+                }
+                try database.validate(at: key)
+            }
+            return databases
+        }
+    }
+
+    var backupDefinitions: [BackupName: BackupDefinition] {
+        get throws(PortError) {
+            let backups = resources.backups ?? [:]
+            for (name, backup) in backups.sorted(by: { $0.key < $1.key }) {
+                let key = "backups.\(name)"
+                try require([name.testHook], at: key)
+                try backup.validate(at: key)
+            }
+            return backups
+        }
+    }
+
+    var parameterDefinitions: [ParameterName: ParameterDefinition] {
+        get throws(PortError) {
+            let parameters = resources.parameters ?? [:]
+            for (name, parameter) in parameters.sorted(by: { $0.key < $1.key }) {
+                let key = "parameters.\(name)"
+                try require([name.setHook], at: key)
+                try parameter.validate(at: key)
+            }
+            return parameters
+        }
+    }
+
+    var serviceDefinitions: [ServiceName: ServiceDefinition] {
+        get throws(PortError) {
+            let services = resources.services ?? [:]
+            for (name, service) in services.sorted(by: { $0.key < $1.key }) {
+                let key = "services.\(name)"
+                try require(ServiceAction.allCases.map { $0.hook(for: name) }, at: key)
+                try service.validate(at: key)
+            }
+            return services
+        }
+    }
+
+    /// These names become part of the names of hooks.
+    private func require(_ hooks: [HookName], at key: String) throws(PortError) {
+        guard !hooks.allSatisfy(\.isWellFormed) else { return }
+        throw PortError(.rejected, "\(key): is not a valid name; use at most 40 letters, digits, '-', '_' or '.'")
+    }
+}

@@ -1,0 +1,269 @@
+import Agent
+import Fences
+import Hooks
+import StatusEndpoint
+import ConfigurationFile
+import Domain
+import Host
+import LineTransport
+import Logging
+import Ports
+import TLS
+
+/// Takes up a changed agent.yaml while the agent works (SIGHUP): all of it, or nothing if there is a mistake in it.
+///
+/// Fences can only be added. One that is there may hold a lease, and what it has opened, only the same definition surely closes:
+/// with another port, the rules for the old one would be gone, and writes would go on there after the end of the lease. So a fence
+/// that the file changes or no longer has stays as it is until the agent is restarted. A new one has opened nothing yet, and begins
+/// closed like every fence of an agent that starts.
+actor AgentReload {
+    /// What goes on over a reload.
+    struct Parts {
+        let identity: CertifiedAgent
+        let agent: Agent
+        let client: AgentClient
+        let hooks: LocalHookRunner
+        let status: StatusServer
+    }
+
+    /// What is in force.
+    private var present: AgentConfiguration
+    private var hello: AgentHello
+    private var fences: [any Fence]
+    private var equipment: Equipment
+    /// Of the agent's own hooks, and of the commands in its file.
+    private var hookDefects: [HookName: String] = [:]
+    private var commandDefects: [HookName: String] = [:]
+    private var audits: [ApplicationID: FenceAudit]?
+    private var findings: [ApplicationID: FenceAudit.Findings] = [:]
+    private var databases: [DatabaseDescription] = []
+    private var supplyWatch = SupplyWatch()
+    private var shortages: [Shortage] = []
+    /// When hooks are looked at again.
+    private var nextLook = ContinuousClock.now
+    private let path: String
+    private let parts: Parts
+    private let logger: Logger
+
+    init(
+        of file: AgentConfiguration,
+        in path: String,
+        _ parts: Parts,
+        fences: [any Fence],
+        equipment: Equipment,
+        hello: AgentHello,
+        _ logger: Logger
+    ) {
+        present = file
+        self.hello = hello
+        self.fences = fences
+        self.equipment = equipment
+        self.path = path
+        self.parts = parts
+        self.logger = logger
+    }
+
+    /// - Throws: why nothing was changed, with file and line.
+    func run() async throws {
+        do {
+            try await takeUp(try ConfigurationFile.read(AgentConfiguration.self, from: path))
+        } catch let error as PortError {
+            throw ConfigurationFile.located(error, in: path)
+        }
+    }
+
+    private func takeUp(_ file: AgentConfiguration) async throws {
+        let certificates = file.certificates(beside: path)
+        let identity = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
+        guard identity == parts.identity else {
+            throw PortError(
+                .rejected,
+                "\(path) is now that of \(identity), and this is \(parts.identity): restart the agent"
+            )
+        }
+        // An agent that starts by this file must find no mistake either.
+        _ = try (file.controllerAddresses, file.statusAddress)
+        let equipment = try Equipment(file, in: path)
+        var newer = file
+        let waiting = newer.keepWhatARestartChanges(of: present)
+        let supervision = await newer.supervision(watchdog: ServiceNotifier().watchdogInterval)
+        try await file.fencing.requireClosingCommands()
+        let added = try file.fencing.makeFences(supervision: supervision, log: logger)
+            .filter { present.fencing.fences?[$0.description.application] == nil }
+        try newer.fencing.keep()
+        try parts.client.reloadTLS(certificates.mutualTLS)
+        // From here on nothing can fail.
+        present = newer
+        parts.hooks.adopt(equipment.hooks)
+        fences += added
+        self.equipment = equipment
+        (nextLook, audits) = (.now, nil)
+        introduce()
+        let promotions = equipment.promotions(behind: newer.fencing.fences ?? [:])
+        await parts.agent.adopt(checks: equipment.checks.knowing(parts.status), fences: added, promotions: promotions)
+        equipment.reportDefects(to: logger)
+        logger.reportDefects(of: added)
+        logger.notice("configuration reloaded", metadata: ["new_fences": "\(added.map(\.description.application))"])
+        guard !waiting.isEmpty else { return }
+        logger.warning(
+            "these changes need a restart of the agent",
+            metadata: ["keys": "\(waiting.joined(separator: ", "))"]
+        )
+    }
+
+    /// Tells controllers when a fence can be used, or no longer can: one in a database depends on what is installed there.
+    func keepFencesKnown() async throws {
+        while true {
+            // A person may just have saved the file of a hook, with an editor of Windows.
+            commandDefects = await OwnThread.run { [equipment] in equipment.defectsOfCommands }
+            try await Task.sleep(for: .seconds(5))
+            introduce()
+        }
+    }
+
+    /// Tells them who can bypass a fence, and of a server that has committed behind one.
+    func keepFencesVerified() async throws {
+        while true {
+            let audits = audits ?? makeAudits()
+            self.audits = audits
+            await withTaskGroup(of: (ApplicationID, FenceAudit.Findings).self) { group in
+                for (application, audit) in audits {
+                    group.addTask {
+                        let found = await audit.run()
+                        return (application, found)
+                    }
+                }
+                for await (application, found) in group { take(found, of: application) }
+            }
+            // At uneven times, so that a job with a fixed period is not always missed.
+            try await Task.sleep(for: audits.isEmpty ? .seconds(2) : .milliseconds(Int.random(in: 300...700)))
+        }
+    }
+
+    private func makeAudits() -> [ApplicationID: FenceAudit] {
+        let guarding = FenceAudit.Guarding(present.fencing.directories, parts.status, log: logger)
+        return fences.reduce(into: [:]) { audits, fence in
+            let application = fence.description.application
+            audits[application] = present.fencing.fences?[application].map {
+                FenceAudit(
+                    of: fence,
+                    $0,
+                    databases: equipment.databases,
+                    environment: equipment.environment,
+                    guarding: guarding
+                )
+            }
+        }
+    }
+
+    private func take(_ newer: FenceAudit.Findings, of application: ApplicationID) {
+        let older = findings[application] ?? FenceAudit.Findings()
+        var found = newer
+        found.breach = newer.breach ?? older.breach
+        guard found != older else { return }
+        findings[application] = found
+        let metadata = { (reason: String) -> Logger.Metadata in
+            ["application": "\(application)", "reason": "\(reason)"]
+        }
+        for gap in found.gaps where !older.gaps.contains(gap) {
+            logger.error("clients can get around a fence", metadata: metadata(gap))
+        }
+        for reason in found.blindSpots where !older.blindSpots.contains(reason) {
+            logger.warning("a fence cannot be verified", metadata: metadata(reason))
+        }
+        if let breach = found.breach, breach != older.breach {
+            logger.critical("split brain", metadata: metadata(breach.summary))
+        }
+        introduce()
+    }
+
+    /// Tells them which databases take writes. A move has succeeded only when those of its target do.
+    func keepDatabasesKnown() async throws {
+        while true {
+            databases = Array(await equipment.describeDatabases().prefix(Self.mostDefects))
+            introduce()
+            try await Task.sleep(for: .seconds(2))
+        }
+    }
+
+    /// Lets checks say why a standby gets nothing from its source.
+    func keepStreamsKnown() async throws {
+        while true {
+            try await Task.sleep(for: .seconds(5))
+            await equipment.checks.lookAtStreams()
+        }
+    }
+
+    /// Tells them what runs out on this host.
+    func keepShortagesKnown() async throws {
+        while true {
+            let supplies = await equipment.supplies.supplies()
+            parts.status.show(supplies)
+            shortages = Array(supplyWatch.shortages(of: supplies).prefix(Self.mostDefects))
+            introduce()
+            // A person may be about to make room.
+            try await Task.sleep(for: .seconds(shortages.isEmpty ? 30 : 5))
+        }
+    }
+
+    /// Tells them what people have to correct: hooks that may lack a right or a replica.
+    func keepDefectsKnown() async throws {
+        while true {
+            if ContinuousClock.now >= nextLook {
+                nextLook = .now + .seconds(1800)
+                hookDefects = await equipment.findDefectsOfOwnHooks()
+                // A person may be about to remove the cause, and planned moves are refused until it is known to be gone.
+                if !hookDefects.isEmpty { nextLook = min(nextLook, .now + .seconds(10)) }
+                introduce()
+            }
+            try await Task.sleep(for: .seconds(5))
+        }
+    }
+
+    /// A hello has at most 64 KiB.
+    private static let mostDefects = 64
+
+    /// Controllers order only hooks, and grant leases only to fences, that they have heard of.
+    private func introduce() {
+        var changed = hello
+        changed.hooks = parts.hooks.hooks
+        changed.fences = fences.map { fence in
+            var description = fence.description
+            let found = findings[description.application]
+            (description.gap, description.breach) = (found?.summaryOfGaps, found?.breach)
+            return description
+        }
+        let defects = commandDefects.merging(hookDefects) { $1 }.sorted { $0.key < $1.key }.prefix(Self.mostDefects)
+        changed.hookDefects = Dictionary(uniqueKeysWithValues: defects.map { ($0, String($1.prefix(400))) })
+        changed.databases = databases
+        changed.shortages = shortages
+        // With each hello the leader asks again about the hooks that run.
+        guard changed != hello else { return }
+        hello = changed
+        parts.client.introduce(changed)
+    }
+}
+
+extension AgentConfiguration {
+    /// Undoes the changes that a running agent cannot take up.
+    ///
+    /// - Parameter present: what is in force.
+    /// - Returns: their keys.
+    fileprivate mutating func keepWhatARestartChanges(of present: AgentConfiguration) -> [String] {
+        let isSame = [
+            ("controllers", own.controllers == present.own.controllers),
+            ("state_dir", fencing.directories.state == present.fencing.directories.state),
+            ("runtime_dir", fencing.directories.runtime == present.fencing.directories.runtime),
+            ("status_listen", (try? statusAddress) == (try? present.statusAddress)),
+            ("unit", own.unit == present.own.unit),
+        ]
+        let (newer, old) = (fencing.fences ?? [:], present.fencing.fences ?? [:])
+        let changedFences = old.filter { newer[$0.key] != $0.value }.keys.sorted().map { "fences.\($0)" }
+        own.controllers = present.own.controllers
+        own.statusListen = present.own.statusListen
+        own.unit = present.own.unit
+        fencing = present.fencing
+        fencing.fences = newer.merging(old) { _, old in old }
+        return isSame.filter { !$0.1 }.map(\.0) + changedFences
+    }
+}

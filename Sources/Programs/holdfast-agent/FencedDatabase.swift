@@ -1,0 +1,139 @@
+import AgentFile
+import ArgumentParser
+import ConfigurationFile
+import Domain
+import FoundationEssentials
+import Glibc
+import Host
+import Ports
+import PostgreSQL
+
+/// Which database, and by which role.
+struct FencedDatabase: ParsableArguments {
+    @Argument(help: "The application, as in fences: of the configuration file.")
+    var application: ApplicationID
+
+    @Option(
+        name: .customLong("database"),
+        help: ArgumentHelp(
+            "Beside an nftables fence: a database of this host's server. May be repeated.",
+            valueName: "name"
+        )
+    )
+    var names: [String] = []
+
+    @Option(
+        help: """
+            A file with the connection string of a role that owns the tables. Default: that of agents, or beside an nftables fence the \
+            server's user by the Unix socket.
+            """
+    )
+    var ownerDsnFile: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Which of the application's servers in the configuration file, if it has several.",
+            valueName: "name"
+        )
+    )
+    var server: String?
+
+    @Option(help: "The configuration file.")
+    var config = AgentConfiguration.usualPath
+
+    /// Those that have the fence, or are named.
+    func setups() throws -> [TableFenceSetup] {
+        // The owner's file alone is enough where agent.yaml no longer has the fence.
+        guard ownerDsnFile == nil || !names.isEmpty, let server = try serverBehindPorts() else {
+            return [TableFenceSetup(at: try ownerPlace())]
+        }
+        guard !(names + server.marked).isEmpty else {
+            throw PortError(
+                .rejected,
+                "no database of this host has the fence of \(application) beside that of the ports"
+            )
+        }
+        return (names.isEmpty ? server.marked : names).map(server.setup)
+    }
+
+    /// The server of this host whose ports the application's fence closes; `nil` for a fence of another kind.
+    func serverBehindPorts() throws -> PortFencedServer? {
+        let (fence, databases) = try AgentConfiguration.read(config) { file throws(PortError) in
+            (file.fencing.fences?[application], try file.databaseDefinitions)
+        }
+        guard let fence, fence.closesPorts else {
+            guard names.isEmpty else {
+                throw PortError(.rejected, "--database is for an application whose fence has ports; \(config) has none")
+            }
+            return nil
+        }
+        let environment = ProcessInfo.processInfo.environment
+        let behind = databases.sorted { $0.key < $1.key }.filter {
+            $1.isBehind(fence, of: application, named: $0, in: environment)
+        }
+        let chosen = behind.filter { server == nil || $0.key.rawValue == server }
+        guard chosen.count == 1, let (name, database) = chosen.first else {
+            let remedy =
+                behind.isEmpty
+                ? "add it under databases"
+                : "name one of \(behind.map(\.key.rawValue).joined(separator: ", ")) with --server"
+            throw PortError(.rejected, "\(config) has no single server of \(application) on this host: \(remedy)")
+        }
+        let agents = try ConnectionString(try database.place.connectionString(of: name, in: environment))
+        let superuser = try ownerDsnFile.map { _ in try ConnectionString(try ownerPlace()) }
+        return try PortFencedServer(
+            of: application,
+            agents: agents,
+            superuser: superuser,
+            owner: database.server?.owner ?? "postgres"
+        )
+    }
+
+    func agentsPlace() throws -> String {
+        let definition = try AgentConfiguration.read(config) { $0.fencing.fences?[application] }
+        if let place = try definition?.connectionString(for: application) { return place }
+        let remedy = "add one, or name the owner's file with --owner-dsn-file"
+        throw PortError(.rejected, "\(config) has no fence for \(application) with kind: postgres; \(remedy)")
+    }
+
+    /// Of the tables' owner. It may be known where agent.yaml no longer has the fence.
+    func ownerPlace() throws -> String {
+        guard let ownerDsnFile else { return try agentsPlace() }
+        guard let text = TextFile.value(ownerDsnFile) else {
+            throw PortError(.rejected, "\(ownerDsnFile) cannot be read")
+        }
+        return text
+    }
+}
+
+extension ApplicationID: ExpressibleByArgument {}
+
+/// A server of this host behind an nftables fence, as its superuser reaches it.
+struct PortFencedServer {
+    let superuser: ConnectionString
+    let agentRole: String
+    let isStandby: Bool
+    /// The databases that have the application's fence.
+    let marked: [String]
+
+    /// Without a superuser's connection string, this process becomes the server's user, whom `peer` lets in by the Unix socket.
+    init(of application: ApplicationID, agents: ConnectionString, superuser given: ConnectionString?, owner: String)
+        throws
+    {
+        agentRole = try TableFenceSetup.login(of: agents.text).role
+        let place = given ?? agents.using(role: owner)
+        superuser = place
+        if given == nil, let account = Account(name: owner) { _ = seteuid(account.id) }
+        let activity: ServerActivity
+        do throws(PostgresFailure) { activity = try ActivityProbe { place.text }.sample(within: .seconds(10)) } catch {
+            throw PortError(
+                .rejected,
+                "\(error.message): name a superuser's connection string with --owner-dsn-file FILE"
+            )
+        }
+        isStandby = activity.flushed == nil
+        marked = activity.tableFences.filter { $0.value == application }.keys.sorted()
+    }
+
+    func setup(in database: String) -> TableFenceSetup { TableFenceSetup(at: superuser.using(database: database).text) }
+}

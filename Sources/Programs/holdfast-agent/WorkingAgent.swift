@@ -1,0 +1,138 @@
+import Agent
+import Hooks
+import StatusEndpoint
+import AgentState
+import ConfigurationFile
+import Domain
+import Host
+import LineTransport
+import Logging
+import Ports
+import Program
+import TLS
+
+/// The agent at work, from its start to its end, by one file.
+struct WorkingAgent {
+    private let path: String
+    private let logger: Logger
+
+    init(by path: String, _ logger: Logger) {
+        self.path = path
+        self.logger = logger
+    }
+
+    func run() async throws {
+        do {
+            try await work(try ConfigurationFile.read(AgentConfiguration.self, from: path))
+        } catch let error as PortError {
+            throw ConfigurationFile.located(error, in: path)
+        }
+    }
+
+    private func work(_ file: AgentConfiguration) async throws {
+        let certificates = file.certificates(beside: path)
+        let identity = try certificates.agent(file.own.id, of: file.own.region, in: file.own.cluster)
+        try await file.fencing.requireClosingCommands()
+        let fences = try file.fencing.makeFences(
+            supervision: await file.supervision(watchdog: ServiceNotifier().watchdogInterval),
+            log: logger
+        )
+        let memory = GuardianMemoryOnDisk(file.fencing.directories)
+        let recollection = try await memory.recall()
+        try file.fencing.keep()
+        let equipment = try Equipment(file, in: path)
+        equipment.reportDefects(to: logger)
+        if let defect = await HostView.defect() {
+            logger.error("hooks do not reach the host", metadata: ["reason": "\(defect)"])
+        }
+        let hooks = try await LocalHookRunner(
+            definitions: equipment.hooks,
+            ledger: file.fencing.directories.state + "/hooks",
+            log: logger
+        )
+        logger.reportDefects(of: fences)
+        let hello = AgentHello(
+            process: recollection.process,
+            version: ProgramVersion.text,
+            hooks: hooks.hooks,
+            fences: fences.map(\.description),
+            ledger: hooks.ledger
+        )
+        let tls = ReloadableTLS(try TLSContext(certificates.mutualTLS))
+        logger.warn(of: tls)
+        // Reports, grants and timers pass through this thread alone, so that a lease is renewed however busy the others are.
+        let leaseThread = PriorityThread(named: "hf-lease")
+        if !fences.isEmpty, await !leaseThread.hasPriority {
+            logger.warning(
+                "leases are renewed at ordinary priority, so a busy host may close its fences: grant CAP_SYS_NICE"
+            )
+        }
+        let client = AgentClient(
+            AgentClient.Configuration(cluster: identity.cluster, controllers: try file.controllerAddresses),
+            tls: tls,
+            clock: SystemTime(),
+            random: SystemRandomNumberGenerator(),
+            logger: logger,
+            on: leaseThread.loop,
+            hello: hello
+        )
+        let status = StatusServer { tls.current.certificate?.notAfter }
+        let manager = SystemdServiceManager()
+        let agent = Agent(
+            id: identity.id,
+            region: identity.region,
+            recollection: recollection,
+            ports: AgentPorts(
+                time: leaseThread,
+                link: client,
+                checks: equipment.checks.knowing(status),
+                fences: fences,
+                hooks: hooks,
+                memory: memory,
+                status: status,
+                supervisor: manager,
+                promotions: equipment.promotions(behind: file.fencing.fences ?? [:]),
+                workExecutor: globalConcurrentExecutor
+            ),
+            logger: logger
+        )
+        let page = try file.statusAddress
+        let reload = AgentReload(
+            of: file,
+            in: path,
+            AgentReload.Parts(identity: identity, agent: agent, client: client, hooks: hooks, status: status),
+            fences: fences,
+            equipment: equipment,
+            hello: hello,
+            logger
+        )
+        client.connect()
+        try await untilStopped(
+            run: {
+                async let _ = ProgramText.settleAfterStart()
+                try await withThrowingTaskGroup(of: Void.self) { group in
+                    group.addTask(executorPreference: leaseThread) { try await agent.run() }
+                    group.addTask { try await reload.keepFencesVerified() }
+                    group.addTask { try await reload.keepFencesKnown() }
+                    group.addTask { try await reload.keepDefectsKnown() }
+                    group.addTask { try await reload.keepDatabasesKnown() }
+                    group.addTask { try await reload.keepShortagesKnown() }
+                    group.addTask { try await reload.keepStreamsKnown() }
+                    group.addTask {
+                        try await status.run(address: page.host, port: page.port)
+                    }
+                    try await group.next()
+                    group.cancelAll()
+                }
+            },
+            reload: {
+                try await reload.run()
+                logger.warn(of: tls)
+            },
+            logger: logger
+        )
+        manager.stopping()
+        await agent.sayBye(backWithin: .seconds(60))
+        await client.close()
+    }
+}
