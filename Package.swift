@@ -26,13 +26,32 @@ let smallProgram: [LinkerSetting] = [
 ]
 
 /// A target is named after its folder, `Sources/LAYER/NAME`.
-func library(_ path: String, _ imports: [Target.Dependency], _ settings: [SwiftSetting] = [], exclude: [String] = []) -> Target {
+func library(_ path: String, _ imports: [Target.Dependency], _ settings: [SwiftSetting] = [], exclude: [String] = [])
+    -> Target
+{
     let name = String(path.drop { $0 != "/" }.dropFirst())
-    return .target(name: name, dependencies: imports, path: "Sources/\(path)", exclude: exclude, swiftSettings: settings)
+    return .target(
+        name: name,
+        dependencies: imports,
+        path: "Sources/\(path)",
+        exclude: exclude,
+        swiftSettings: settings
+    )
 }
 
-func program(_ name: String, _ imports: [Target.Dependency], _ settings: [SwiftSetting] = [], linking: [LinkerSetting] = []) -> Target {
-    .executableTarget(name: name, dependencies: imports, path: "Sources/Programs/\(name)", swiftSettings: settings, linkerSettings: smallProgram + linking)
+func program(
+    _ name: String,
+    _ imports: [Target.Dependency],
+    _ settings: [SwiftSetting] = [],
+    linking: [LinkerSetting] = []
+) -> Target {
+    .executableTarget(
+        name: name,
+        dependencies: imports,
+        path: "Sources/Programs/\(name)",
+        swiftSettings: settings,
+        linkerSettings: smallProgram + linking
+    )
 }
 
 func suite(_ name: String, _ imports: [Target.Dependency], exclude: [String] = []) -> Target {
@@ -43,15 +62,15 @@ func suite(_ name: String, _ imports: [Target.Dependency], exclude: [String] = [
 let core: [Target] = [
     library("Core/Domain", [], optimized),
     // The commands of operators and their answers, for the CLI, the console and the HTTP API.
-    library("Core/OperatorAPI", []),
+    library("Core/OperatorAPI", ["Domain"]),
     // The plan language, its lint, and executions.
-    library("Core/Runbook", []),
+    library("Core/Runbook", ["Domain", "OperatorAPI"]),
     // What an agent decides.
-    library("Core/AgentCore", [], optimized),
+    library("Core/AgentCore", ["Domain"], optimized),
     // What a controller decides.
-    library("Core/Decision", [], optimized),
+    library("Core/Decision", ["Domain", "OperatorAPI", "Runbook"], optimized),
     // The outside world as small protocols.
-    library("Core/Ports", []),
+    library("Core/Ports", ["CVersion", "Domain"]),
     // Has room for the commit, which `deploy/package` fills in.
     library("Core/CVersion", []),
 ]
@@ -60,21 +79,35 @@ let core: [Target] = [
 let platform: [Target] = [
     .systemLibrary(name: "CLinux", path: "Sources/Platform/CLinux"),
     // The clock, service manager, files and processes of the machine.
-    library("Platform/Host", [], small),
-    .systemLibrary(name: "COpenSSL", path: "Sources/Platform/COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
-    library("Platform/Cryptography", []),
-    library("Platform/TLS", []),
+    library("Platform/Host", ["CLinux", "Domain", "Ports", nio, nioPosix], small),
+    .systemLibrary(
+        name: "COpenSSL",
+        path: "Sources/Platform/COpenSSL",
+        pkgConfig: "openssl",
+        providers: [.apt(["libssl-dev"])]
+    ),
+    library("Platform/Cryptography", ["COpenSSL", "Domain"]),
+    library("Platform/TLS", ["COpenSSL", "Cryptography", "Domain", nio]),
     // Queries and updates name servers, and resolves host names as the system does.
-    library("Platform/DNS", [], small),
-    library("Platform/HTTP", [], small),
-    library("Platform/AWS", [], small),
-    .systemLibrary(name: "CNFTables", path: "Sources/Platform/CNFTables", pkgConfig: "libnftnl", providers: [.apt(["libnftnl-dev"])]),
+    library("Platform/DNS", ["Cryptography", "Domain", "Ports", nio, nioPosix], small),
+    library(
+        "Platform/HTTP",
+        ["Cryptography", "DNS", "Domain", "Host", "Ports", "TLS", nio, nioHTTP1, nioPosix],
+        small
+    ),
+    library("Platform/AWS", ["Cryptography", "Domain", "HTTP", "Host", "Ports"], small),
+    .systemLibrary(
+        name: "CNFTables",
+        path: "Sources/Platform/CNFTables",
+        pkgConfig: "libnftnl",
+        providers: [.apt(["libnftnl-dev"])]
+    ),
     // The kernel's packet filter, over netlink.
-    library("Platform/NFTables", [], small),
+    library("Platform/NFTables", ["CNFTables", "Domain"], small),
     // Keeps the threads of a program at its own priority.
     library("Platform/CPriority", []),
     // Logging, signals and start-up of the daemons.
-    library("Platform/Program", [], small),
+    library("Platform/Program", ["Domain", "Host", "Ports", "TLS", arguments, logging, signals], small),
 ]
 
 // Files that operators write, and data that Holdfast stores.
@@ -82,159 +115,266 @@ let formats: [Target] = [
     // libyaml itself, because its Swift packages bring all of Foundation into the agent.
     .systemLibrary(name: "CLibYAML", path: "Sources/Formats/CLibYAML", providers: [.apt(["libyaml-dev"])]),
     // YAML with the position of every node, for error messages.
-    library("Formats/YAML", [], small),
-    library("Formats/PlanFile", []),
-    library("Formats/ConfigurationFile", [], small),
+    library("Formats/YAML", ["CLibYAML", "Domain", "Ports"], small),
+    library("Formats/PlanFile", ["Domain", "Ports", "Runbook", "YAML"]),
+    library("Formats/ConfigurationFile", ["Cryptography", "Domain", "Ports", "TLS", "YAML"], small),
     // The databases, backups and services of agent.yaml, which `holdfast plan iam` reads too.
-    library("Formats/AgentFile", [], small),
+    library("Formats/AgentFile", ["ConfigurationFile", "Domain", "Ports"], small),
     // What an agent keeps on its disk.
-    library("Formats/AgentState", [], small),
-    library("Formats/JournalFormat", []),
+    library("Formats/AgentState", ["Cryptography", "Domain", "Host", "Ports"], small),
+    library("Formats/JournalFormat", ["Cryptography", "Domain", "Ports"]),
 ]
 
 // Line-delimited JSON over TLS.
 let transport: [Target] = [
-    library("Transport/AgentProtocol", []),
-    library("Transport/LineTransport", []),
+    library("Transport/AgentProtocol", ["Domain", protobuf]),
+    library(
+        "Transport/LineTransport",
+        ["AgentProtocol", "Cryptography", "DNS", "Domain", "Ports", "TLS", logging, nio, nioPosix]
+    ),
 ]
 
 // What agents do to databases, backups and services.
 let drivers: [Target] = [
-    .systemLibrary(name: "CLibPQ", path: "Sources/Drivers/CLibPQ", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
-    library("Drivers/PostgreSQL", [], small),
-    library("Drivers/CloudServices", [], small),
-    library("Drivers/Databases", [], small),
+    .systemLibrary(
+        name: "CLibPQ",
+        path: "Sources/Drivers/CLibPQ",
+        pkgConfig: "libpq",
+        providers: [.apt(["libpq-dev"])]
+    ),
+    library("Drivers/PostgreSQL", ["CLibPQ", "DNS", "Domain"], small),
+    library(
+        "Drivers/CloudServices",
+        ["AWS", "AgentFile", "Cryptography", "Domain", "HTTP", "Host", "Ports", logging],
+        small
+    ),
+    library(
+        "Drivers/Databases",
+        [
+            "AWS", "AgentFile", "AgentState", "CLinux", "CloudServices", "ConfigurationFile", "Cryptography", "Domain",
+            "HTTP", "Host", "Ports", "PostgreSQL",
+        ],
+        small
+    ),
 ]
 
 // The agent: one actor that knows only ports, and the adapters behind them.
 let node: [Target] = [
-    library("Node/Agent", [], small),
-    library("Node/StatusEndpoint", [], small),
-    library("Node/Fences", [], small),
-    library("Node/Hooks", [], small),
-    library("Node/Checks", [], small),
-    // `holdfast-agent --check`.
-    library("Node/Preflight", [], small),
+    library("Node/Agent", ["AgentCore", "Domain", "Ports", logging], small),
+    library("Node/StatusEndpoint", ["Domain", "HTTP", "Host", "Ports"], small),
+    library(
+        "Node/Fences",
+        [
+            "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Databases", "Domain", "Host", "NFTables",
+            "Ports", "PostgreSQL", "StatusEndpoint", logging,
+        ],
+        small
+    ),
+    library(
+        "Node/Hooks",
+        [
+            "AWS", "AgentFile", "CloudServices", "ConfigurationFile", "Databases", "Domain", "HTTP", "Host", "Ports",
+            "PostgreSQL", logging,
+        ],
+        small
+    ),
+    library(
+        "Node/Checks",
+        [
+            "AWS", "AgentFile", "AgentState", "CloudServices", "ConfigurationFile", "DNS", "Databases", "Domain",
+            "Fences", "HTTP", "Hooks", "Host", "Ports", "PostgreSQL", "StatusEndpoint", nio, nioPosix,
+        ],
+        small
+    ),
 ]
 
 // The controller: one actor that knows only ports, and the adapters behind them.
 let control: [Target] = [
-    library("Control/Controller", []),
-    library("Control/StoreSQLite", []),
-    library("Control/StoreEtcd", []),
+    library("Control/Controller", ["Decision", "Domain", "OperatorAPI", "Ports", "Runbook", logging]),
+    library("Control/StoreSQLite", ["Domain", "JournalFormat", "Ports", grdb]),
+    library(
+        "Control/StoreEtcd",
+        ["ConfigurationFile", "Cryptography", "Domain", "HTTP", "JournalFormat", "Ports", "TLS", logging, nio]
+    ),
     // Reads the `with:` of a DNS provider or a channel, and the key files that it names.
-    library("Control/ProviderSettings", []),
-    library("Control/DNSProviders", []),
-    library("Control/Notifiers", []),
-    library("Control/OnCallCalendars", []),
+    library("Control/ProviderSettings", ["Cryptography", "Domain", "Ports"]),
+    library("Control/DNSProviders", ["AWS", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", nio, nioPosix]),
+    library("Control/Notifiers", ["Cryptography", "DNS", "Domain", "HTTP", "Ports", "ProviderSettings", logging]),
+    library("Control/OnCallCalendars", ["Domain", "HTTP", "Ports", "ProviderSettings"]),
     // Serves metrics, and the links in pages.
-    library("Control/Endpoints", []),
+    library("Control/Endpoints", ["Cryptography", "Domain", "HTTP", "Ports", "ProviderSettings", "TLS", nio]),
 ]
 
 // The `holdfast` command.
 let operatorTools: [Target] = [
     // The console's style sheet and script, which the compiler embeds.
     library("Operator/CPages", [], exclude: ["Pages"]),
-    library("Operator/Commands", []),
+    library(
+        "Operator/Commands",
+        [
+            "AgentFile", "CPages", "ConfigurationFile", "Cryptography", "Domain", "OperatorAPI", "PlanFile", "Ports",
+            "Runbook", "YAML", arguments,
+        ]
+    ),
 ]
 
 // The only place where adapters meet the actors.
 let programs: [Target] = [
     // FoundationEssentials comes before Foundation, which has some of the same functions and would be linked whole for one of them.
-    program("holdfast-agent", [], small, linking: [.linkedLibrary("FoundationEssentials")]),
-    program("holdfast-controller", []),
-    program("holdfast", []),
+    program(
+        "holdfast-agent",
+        [
+            "Agent", "AgentFile", "AgentState", "CLinux", "Checks", "CloudServices", "ConfigurationFile", "Databases",
+            "Domain", "Fences", "Hooks", "Host", "LineTransport", "Ports", "PostgreSQL", "Program", "StatusEndpoint",
+            "TLS", arguments, logging,
+        ],
+        small,
+        linking: [.linkedLibrary("FoundationEssentials")]
+    ),
+    program(
+        "holdfast-controller",
+        [
+            "ConfigurationFile", "Controller", "Cryptography", "DNSProviders", "Decision", "Domain", "Endpoints",
+            "HTTP", "Host", "JournalFormat", "LineTransport", "Notifiers", "OnCallCalendars", "PlanFile", "Ports",
+            "Program", "StoreEtcd", "StoreSQLite", "TLS", arguments, logging,
+        ]
+    ),
+    program(
+        "holdfast",
+        [
+            "Commands", "ConfigurationFile", "Domain", "HTTP", "Host", "JournalFormat", "LineTransport", "Ports",
+            "StoreEtcd", "StoreSQLite", "TLS", nio, signals,
+        ]
+    ),
 ]
 
 let testing: [Target] = [
-    library("Testing/InMemoryPorts", []),
+    library("Testing/InMemoryPorts", ["Domain", "Ports"]),
     // The real actors on virtual time, with injected faults.
-    library("Testing/Simulation", []),
-    program("holdfast-simulate", []),
-        // What tests of several targets need.
-        .target(
-            name: "TestSupport",
-            dependencies: ["DNS", "Domain", "Ports", nio],
-            path: "Tests/TestSupport",
-            exclude: [
-                "aws.py", "aws_edge.py", "aws_front.py", "aws_models.py", "aws_rds.py", "aws_rights.py", "aws_s3.py",
-                "aws_steering.py", "aws_strict.py",
-            ]
-        ),
+    library(
+        "Testing/Simulation",
+        [
+            "Agent", "Controller", "Decision", "Domain", "InMemoryPorts", "OperatorAPI", "Ports", "Runbook", deque,
+            heap, logging,
+        ]
+    ),
+    program("holdfast-simulate", ["Domain", "Ports", "Simulation", arguments]),
+    // What tests of several targets need.
+    .target(
+        name: "TestSupport",
+        dependencies: ["DNS", "Domain", "Ports", nio],
+        path: "Tests/TestSupport",
+        exclude: [
+            "aws.py", "aws_edge.py", "aws_front.py", "aws_models.py", "aws_rds.py", "aws_rights.py", "aws_s3.py",
+            "aws_steering.py", "aws_strict.py",
+        ]
+    ),
 
-        suite("DomainTests", ["Domain"]),
-        suite("HostTests", ["Domain", "Host"]),
-        suite("RunbookTests", ["TestSupport", "Domain", "Runbook", "OperatorAPI"],
-            exclude: ["Execution/Scenarios", "Execution/stages.txt"]
-        ),
-        suite("SimulationTests", ["TestSupport", "Domain", "Simulation"],
-            exclude: ["Scenarios", "fingerprints.txt"]
-        ),
-        suite("DecisionTests", ["TestSupport", "Domain", "Runbook", "Decision", "OperatorAPI"],
-            exclude: ["Cluster/Briefings", "Cluster/metrics.txt", "Cluster/six-hours.txt"]
-        ),
-        suite("ControllerTests", [
-                "TestSupport", "Domain", "Runbook", "Decision", "Ports", "InMemoryPorts", "Controller", "OperatorAPI",
-                logging,
-            ]
-        ),
-        suite("ConfigurationFileTests", ["TestSupport", "Domain", "Ports", "Cryptography", "ConfigurationFile"]
-        ),
-        suite("PlanFileTests", ["TestSupport", "Domain", "Runbook", "Ports", "PlanFile"]),
-        suite("AgentProtocolTests", ["TestSupport", "Domain", "AgentProtocol"],
-            exclude: ["Golden"]
-        ),
-        suite("CryptographyTests", ["TestSupport", "COpenSSL", "Domain", "Cryptography"]),
-        suite("TLSTests", ["TestSupport", "COpenSSL", "Cryptography", "Domain", "TLS", nio, nioPosix, nioEmbedded]
-        ),
-        suite("LineTransportTests", [
-                "TestSupport",
-                "DNS", "Domain", "Ports", "AgentProtocol", "Cryptography", "TLS", "LineTransport", nio, nioPosix,
-                nioEmbedded,
-                logging,
-            ],
-            exclude: ["python_agent.py"]
-        ),
-        suite("HTTPTests", ["Domain", "Ports", "AgentAdapters", "HTTP", "TestSupport", "Host", nio, nioPosix]
-        ),
-        suite("StoreTests", [
-                "TestSupport", "Domain", "Ports", "Cryptography", "TLS", "HTTP", "JournalFormat", "StoreSQLite",
-                "StoreEtcd", "InMemoryPorts", "Host", grdb, logging,
-            ],
-            exclude: ["Released"]
-        ),
-        suite("AWSTests", ["Domain", "Host", "Cryptography", "HTTP", "AWS", "TestSupport"]
-        ),
-        // Apart from other tests of agents: starting servers holds up the threads that those are timed on.
-        suite("PostgreSQLTests", [
-                "TestSupport", "DNS", "Domain", "Ports", "ConfigurationFile", "Host", "PostgreSQL", "AgentAdapters",
-                "AgentFile", "AgentMemory", "Databases", "CLinux", logging,
-            ]
-        ),
-        suite("NodeTests", [
-                "TestSupport", "Domain", "Runbook", "Ports", "ConfigurationFile", "Host", "AgentAdapters", "AgentFile",
-                "AgentMemory", "CloudServices", "Databases", "NFTables", "PostgreSQL", "CLinux", nio, nioPosix, logging,
-            ],
-            exclude: ["Memory/Released"]
-        ),
-        // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
-        suite("AgentProgramTests", ["TestSupport", "Domain", "Ports", "Host", "AgentMemory", "Databases"],
-            exclude: ["supervisor.py", "writer.py"]
-        ),
-        suite("ProvidersTests", [
-                "Domain", "Decision", "Ports", "InMemoryPorts", "Cryptography", "DNS", "Providers", "TLS",
-                "AWS", "HTTP", "Host", "AgentAdapters", "TestSupport", nio, nioPosix, nioHTTP1, logging,
-            ],
-            exclude: ["smtp.py"]
-        ),
-        suite("CommandsTests", [
-                "TestSupport", "Domain", "Ports", "PlanFile", "Commands", "Cryptography", "Host", "OperatorAPI",
-            ],
-            exclude: ["Golden"]
-        ),
+    suite("DomainTests", ["Domain"]),
+    suite("HostTests", ["Domain", "Host"]),
+    suite(
+        "RunbookTests",
+        ["Domain", "OperatorAPI", "Runbook", "TestSupport"],
+        exclude: ["Execution/Scenarios", "Execution/stages.txt"]
+    ),
+    suite(
+        "SimulationTests",
+        ["Domain", "Simulation", "TestSupport"],
+        exclude: ["Scenarios", "fingerprints.txt"]
+    ),
+    suite(
+        "DecisionTests",
+        ["AgentCore", "Decision", "Domain", "OperatorAPI", "Runbook", "TestSupport"],
+        exclude: ["Cluster/Briefings", "Cluster/metrics.txt", "Cluster/six-hours.txt"]
+    ),
+    suite(
+        "ControllerTests",
+        [
+            "Controller", "Decision", "Domain", "InMemoryPorts", "OperatorAPI", "Ports", "Runbook", "TestSupport",
+            logging,
+        ]
+    ),
+    suite(
+        "ConfigurationFileTests",
+        ["ConfigurationFile", "Cryptography", "Domain", "Ports", "TestSupport"]
+    ),
+    suite("PlanFileTests", ["Domain", "PlanFile", "Ports", "Runbook", "TestSupport"]),
+    suite(
+        "AgentProtocolTests",
+        ["AgentProtocol", "Domain", "TestSupport"],
+        exclude: ["Golden"]
+    ),
+    suite("CryptographyTests", ["COpenSSL", "Cryptography", "Domain", "TestSupport"]),
+    suite(
+        "TLSTests",
+        ["COpenSSL", "Cryptography", "Domain", "TLS", "TestSupport", nio, nioEmbedded, nioPosix]
+    ),
+    suite(
+        "LineTransportTests",
+        [
+            "AgentProtocol", "Cryptography", "DNS", "Domain", "LineTransport", "Ports", "TLS", "TestSupport", logging,
+            nio, nioEmbedded, nioPosix,
+        ],
+        exclude: ["python_agent.py"]
+    ),
+    suite(
+        "HTTPTests",
+        ["Checks", "Domain", "HTTP", "Host", "Ports", "TestSupport", nio, nioPosix]
+    ),
+    suite(
+        "StoreTests",
+        [
+            "Cryptography", "Domain", "HTTP", "Host", "InMemoryPorts", "JournalFormat", "Ports", "StoreEtcd",
+            "StoreSQLite", "TLS", "TestSupport", grdb, logging,
+        ],
+        exclude: ["Released"]
+    ),
+    suite(
+        "AWSTests",
+        ["AWS", "Cryptography", "Domain", "HTTP", "Host", "TestSupport"]
+    ),
+    // Apart from other tests of agents: starting servers holds up the threads that those are timed on.
+    suite(
+        "PostgreSQLTests",
+        [
+            "AgentFile", "AgentState", "Checks", "ConfigurationFile", "DNS", "Databases", "Domain", "Fences", "Hooks",
+            "Host", "Ports", "PostgreSQL", "TestSupport", logging, nio,
+        ]
+    ),
+    suite(
+        "NodeTests",
+        [
+            "AgentFile", "AgentState", "Checks", "CloudServices", "ConfigurationFile", "Databases", "Domain", "Fences",
+            "Hooks", "Host", "NFTables", "Ports", "PostgreSQL", "Runbook", "StatusEndpoint", "TestSupport", logging,
+            nio, nioPosix,
+        ],
+        exclude: ["Memory/Released"]
+    ),
+    // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
+    suite(
+        "AgentProgramTests",
+        ["AgentState", "Databases", "Domain", "Host", "Ports", "TestSupport"],
+        exclude: ["supervisor.py", "writer.py"]
+    ),
+    suite(
+        "ProvidersTests",
+        [
+            "AWS", "Checks", "Cryptography", "DNS", "DNSProviders", "Decision", "Domain", "Endpoints", "HTTP", "Host",
+            "InMemoryPorts", "Notifiers", "OnCallCalendars", "Ports", "TLS", "TestSupport", logging, nio, nioHTTP1,
+            nioPosix,
+        ],
+        exclude: ["smtp.py"]
+    ),
+    suite(
+        "CommandsTests",
+        ["Commands", "Cryptography", "Domain", "Host", "OperatorAPI", "PlanFile", "Ports", "TestSupport"],
+        exclude: ["Golden"]
+    ),
 ]
 
-let product: [Target] = [core, platform, formats, transport, drivers, node, control, operatorTools, programs].flatMap { $0 }
+let product: [Target] = [core, platform, formats, transport, drivers, node, control, operatorTools, programs].flatMap {
+    $0
+}
 
 let package = Package(
     name: "holdfast",

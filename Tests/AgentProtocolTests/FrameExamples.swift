@@ -144,7 +144,7 @@ enum FrameExamples {
         ]
     )
 
-    static let order = HookOrder(
+    static let order = HookRequest(
         key: key,
         purpose: .run,
         term: 11,
@@ -156,7 +156,7 @@ enum FrameExamples {
         ledger: "5f0c2a9b71d3e846"
     )
 
-    static let inspection: HookOrder = {
+    static let inspection: HookRequest = {
         var inspection = order
         inspection.purpose = .inspect
         return inspection

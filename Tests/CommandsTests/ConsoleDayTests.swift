@@ -9,7 +9,7 @@ struct ConsoleDayTests {
     @Test func theStatusIsAskedForBeforeTheFirstPage() async throws {
         let controller = Day.controller()
         let visit = try await Visit(controller)
-        await visit.console.lookout.keepUp(isExpected: true)
+        await visit.console.poller.keepUp(isExpected: true)
         while controller.asked.isEmpty { await Task.yield() }
         #expect(await visit.get().status == 200 && controller.asked == [.status], "the first page finds it there")
     }
@@ -65,7 +65,7 @@ struct ConsoleDayTests {
     }
 
     @Test(
-        arguments: DayScreen.allCases.map(\.rawValue) + [
+        arguments: ConsoleSection.allCases.map(\.rawValue) + [
             "plans/printapp", "objectives/printapp", "plans/printapp?from=1&version=1",
         ]
     )

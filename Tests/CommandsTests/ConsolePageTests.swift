@@ -140,7 +140,7 @@ struct ConsolePageTests {
         other.status.withLock { $0 = Samples.briefed([Samples.well]) }
         visit.time.advance(by: .seconds(2))
         let isWell = await eventually {
-            _ = await visit.console.lookout.sight(isRenewed: true)
+            _ = await visit.console.poller.sight(isRenewed: true)
             return await visit.get().body.contains("all is well")
         }
         #expect(isWell)
@@ -208,7 +208,7 @@ struct ConsolePageTests {
     }
 
     @Test func stepsLieOnOneClock() {
-        let view = Viewpoint(places: Places(folder: "f"), token: "", role: .act, here: "")
+        let view = RenderContext(places: ConsolePaths(folder: "f"), token: "", role: .act, here: "")
         let markup = RunbookBars(execution: Samples.execution(), view: view).html.markup
         let bars = markup.matches(of: /<rect class="(\w+)"[^>]*x="([\d.]+)%" width="([\d.]+)%"/).map {
             "\($0.1) \($0.2) \($0.3)"

@@ -234,7 +234,7 @@ struct FollowTests {
             "failover", "printapp", "--to", "us-west-2", "--reason", "fire", "--accept-loss", "22m",
             "--override", "target-health,readiness", "--dry-run",
         ])
-        let order = MoveOrder(
+        let order = MoveRequest(
             kind: .failover,
             application: "printapp",
             target: "us-west-2",

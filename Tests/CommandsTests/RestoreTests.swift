@@ -22,13 +22,13 @@ struct RestoreTests {
         }
 
         private let lines = Mutex<[String]>([])
-        private let orders = Mutex<[RestoreOrder]>([])
+        private let orders = Mutex<[RestoreRequest]>([])
         let refusal: PortError?
 
         init(refusal: PortError? = nil) { self.refusal = refusal }
 
         var logged: [String] { lines.withLock { $0 } }
-        var ordered: [RestoreOrder] { orders.withLock { $0 } }
+        var ordered: [RestoreRequest] { orders.withLock { $0 } }
         func log(_ line: String) { lines.withLock { $0.append(line) } }
 
         func create(_ path: String, cluster: String, _ head: BackupHead) throws(PortError) -> any BackupSink {
@@ -38,10 +38,10 @@ struct RestoreTests {
 
         func verify(_ path: String) throws(PortError) -> BackupCheck { throw PortError(.damaged, "\(path) is damaged") }
 
-        func breakGlass(_ order: BreakGlassOrder) async throws(PortError) -> RestoreReport {
+        func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport {
             log("\(order.operators.map(\.certificate)): \(order.reason)")
             return try await restore(
-                RestoreOrder(
+                RestoreRequest(
                     file: "",
                     configuration: order.configuration,
                     controllers: [],
@@ -53,7 +53,7 @@ struct RestoreTests {
             )
         }
 
-        func restore(_ order: RestoreOrder) async throws(PortError) -> RestoreReport {
+        func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport {
             orders.withLock { $0.append(order) }
             if let refusal { throw refusal }
             return RestoreReport(
@@ -76,7 +76,7 @@ struct RestoreTests {
                 at: FakeTime.start,
                 position: JournalPosition(UInt64(count)),
                 hash: "00",
-                state: CoordinationState(board: Board())
+                state: CoordinationState(snapshot: CoordinationSnapshot())
             )
             let first = min(Int(after.rawValue), end ?? count)
             let records = (first..<min(first + 2, end ?? count)).map { "record \($0 + 1)" }

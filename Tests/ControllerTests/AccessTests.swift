@@ -21,10 +21,10 @@ import Testing
     private static let commands: [(OperatorCommand, OperatorRole)] = [
         (.status, .look), (.incidents(includeResolved: true), .look), (.journal(after: 0, limit: 1), .look),
         (.backup(after: 0), .look),
-        (.move(MoveOrder(kind: .failover, application: "shop", target: nil, reason: "x", dryRun: true)), .look),
+        (.move(MoveRequest(kind: .failover, application: "shop", target: nil, reason: "x", dryRun: true)), .look),
         (.run("rollback", application: "shop", reason: "x", dryRun: true), .look),
         (.answer("Q-1", isApproved: true, reason: "x"), .answer), (.note("INC-1", text: "x"), .answer),
-        (.move(MoveOrder(kind: .failover, application: "shop", target: nil, reason: "x")), .act),
+        (.move(MoveRequest(kind: .failover, application: "shop", target: nil, reason: "x")), .act),
         (.run("rollback", application: "shop", reason: "x", dryRun: false), .act),
         (.skip("shop-1", step: "dns", reason: "x"), .act),
         (.applyPlan(source: "", fileName: "", reason: "x", dryRun: true), .act),

@@ -58,7 +58,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepOrder(
+        let order = StepRequest(
             key: HookKey(execution: "app-1", step: "dns", attempt: 1),
             isCompensation: false,
             action: action,

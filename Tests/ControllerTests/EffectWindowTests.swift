@@ -109,7 +109,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepOrder(
+        let order = StepRequest(
             key: HookKey(execution: "e", step: "s", attempt: 1),
             isCompensation: false,
             action: step.action,

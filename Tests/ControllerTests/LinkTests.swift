@@ -16,7 +16,9 @@ struct LinkTests {
             _ = try await bench.memory.append([.incident(event)], at: bench.time.now.wall, by: leader, term: term)
         }
         try await journal(.opened(id: "INC-1", subject: .store, title: "the store is full"))
-        @Sendable func published() -> [LinkAcknowledgement]? { bench.memory.board.publications["c1"]?.acknowledgements }
+        @Sendable func published() -> [LinkAcknowledgement]? {
+            bench.memory.snapshot.publications["c1"]?.acknowledgements
+        }
         @Sendable func shown() async -> LinkedIncident? { await bench.controller.linkedIncident("INC-1", on: "team") }
         try await bench.run {
             try await bench.wait(until: { await shown() != nil }, "c1 does not follow")

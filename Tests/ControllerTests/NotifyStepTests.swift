@@ -23,7 +23,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepOrder(
+        let order = StepRequest(
             key: HookKey(execution: "app-1", step: "tell", attempt: 1),
             isCompensation: false,
             action: action,

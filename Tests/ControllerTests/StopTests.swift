@@ -12,10 +12,10 @@ import Testing
         try await bench.run {
             try await bench.waitUntilItLeads()
             try await bench.stop()
-            #expect(bench.memory.board.leader == nil)
+            #expect(bench.memory.snapshot.leader == nil)
             let start = bench.time.now.instant
             try await bench.wait(until: { bench.time.now.instant > start + .seconds(5) }, "time stands still")
-            #expect(bench.memory.board.leader == nil)
+            #expect(bench.memory.snapshot.leader == nil)
             #expect(await bench.controller.term == nil)
         }
     }

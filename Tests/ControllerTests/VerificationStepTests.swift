@@ -25,7 +25,7 @@ import Testing
             incident: nil,
             runbook: [step]
         )
-        let order = StepOrder(
+        let order = StepRequest(
             key: HookKey(execution: "shop-1", step: "verify", attempt: 1),
             isCompensation: false,
             action: action,

@@ -17,7 +17,7 @@ struct ServerBoundsTests {
             let agent = try await test.connect(cluster.issue(.agent), reads: false)
             agent.send(Line.hello)
             _ = try await test.events.first("connected") { $0 == .connected(1, .agent) }
-            let order = HookOrder(
+            let order = HookRequest(
                 key: HookKey(execution: "e", step: "s", attempt: 1),
                 purpose: .run,
                 term: 1,

@@ -9,7 +9,7 @@ import Testing
 struct ShownCertificateTests {
     private func shown(
         _ test: TestServer,
-        _ trouble: CertificateTrouble,
+        _ trouble: CertificateFault,
         _ peer: PeerIdentity = .agent
     ) async throws {
         _ = try await test.events.first("\(trouble)") { $0 == .certificateShown(peer, trouble) }

@@ -14,11 +14,11 @@ import Testing
 
     init() throws { host = try ServerHost() }
 
-    private func rejoin(_ order: ServerOrder) async throws {
+    private func rejoin(_ order: ServerOperation) async throws {
         try await DatabaseRejoin(order, keeping: "7").mustRun()
     }
 
-    private func expectRefusal(_ words: String, _ order: ServerOrder) async throws {
+    private func expectRefusal(_ words: String, _ order: ServerOperation) async throws {
         let refusal = await #expect(throws: PortError.self) { try await rejoin(order) }
         #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
     }

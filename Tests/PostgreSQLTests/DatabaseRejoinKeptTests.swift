@@ -113,7 +113,7 @@ import Testing
 
     // MARK: What is looked at before
 
-    private func expectRefusal(_ words: String, _ order: ServerOrder, of old: PostgresServer) async throws {
+    private func expectRefusal(_ words: String, _ order: ServerOperation, of old: PostgresServer) async throws {
         let refusal = await #expect(throws: PortError.self) { try await DatabaseRejoin(order, keeping: "7").run() }
         #expect(refusal?.message.contains(words) == true, "\(refusal?.message ?? "")")
         #expect(try old.execute("SELECT count(*) FROM orders WHERE number >= 1000") == "7")

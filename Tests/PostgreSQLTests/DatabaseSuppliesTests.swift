@@ -9,14 +9,14 @@ import Testing
 
 /// What runs out of a real server.
 @Suite(aFewAtOnce) struct DatabaseSuppliesTests {
-    private func supplies(of server: PostgresServer) -> HostSupplies {
+    private func supplies(of server: PostgresServer) -> ResourceMonitor {
         let nowhere = AgentDirectories(state: "/nonexistent", runtime: "/nonexistent")
         let database = DatabaseDefinition(dsnVariable: "DSN")
-        return HostSupplies(of: nowhere, databases: ["main": database], environment: ["DSN": server.place()])
+        return ResourceMonitor(of: nowhere, databases: ["main": database], environment: ["DSN": server.place()])
     }
 
-    private func shortages(of supplies: HostSupplies) async -> [String: String] {
-        var watch = SupplyWatch()
+    private func shortages(of supplies: ResourceMonitor) async -> [String: String] {
+        var watch = ResourceTracker()
         let found = watch.shortages(of: await supplies.supplies())
         return Dictionary(found.map { ($0.subject, $0.text) }) { first, _ in first }
     }

@@ -16,7 +16,7 @@ import Testing
         try scratch.write("dsn", standby.place(user: "agent"))
         let database = DatabaseDefinition(dsnFile: ConfiguredPath(scratch.file("dsn")))
         func defects() async -> [HookName: String] {
-            await OwnHooks.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
+            await BuiltinActions.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
         }
         #expect(await defects()["postgres.promote.main"]?.contains("GRANT EXECUTE ON FUNCTION pg_promote") == true)
         try source.execute("GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO agent")
@@ -37,7 +37,7 @@ import Testing
             sourceFile: ConfiguredPath(scratch.file(source == nil ? "nowhere" : "source"))
         )
         let database = DatabaseDefinition(dsnFile: ConfiguredPath(scratch.file("dsn")), server: definition)
-        return await OwnHooks.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
+        return await BuiltinActions.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
     }
 
     @Test func aPassfileThatOnlyTheAgentCanReadHidesNothing() async throws {

@@ -19,7 +19,7 @@ struct RejoinPartsTests {
             record("Transaction", 744, "ABORT 2026-01-31 10:00:03.000000 UTC"),
             "pg_waldump: error: error in WAL record at 0/3000190: invalid record length at 0/30001C0: wanted 24, got 0",
         ]
-        var commits = LoneCommits()
+        var commits = DivergedCommits()
         for line in lines { commits.take(line) }
         #expect(commits.count == 2)
         #expect(commits.last == "2026-01-31 10:00:02.000000 UTC")
@@ -51,12 +51,12 @@ struct RejoinPartsTests {
         let lines = records.map { manager, number, deed in
             "rmgr: \(manager)  len (rec/tot): 3/ 3, tx:  \(number), lsn: 0/03000060, prev 0/03000028, desc: \(deed)"
         }
-        var commits = LoneCommits()
+        var commits = DivergedCommits()
         for line in lines { commits.take(line) }
         #expect(commits.count == 5, "740, 742, 745, 749, and 747, which is still to be decided")
         #expect(Array(commits.lone.ranges) == [740..<741, 742..<746, 749..<751])
         #expect(Array(commits.ended.ranges) == [740..<752])
-        var changes = LoneChanges(of: commits)
+        var changes = DivergedChanges(of: commits)
         for line in lines { changes.take(line) }
         #expect(changes.rows == [.init(database: 5, file: 16385): .init(inserted: 6, changed: 0, deleted: 1)])
     }

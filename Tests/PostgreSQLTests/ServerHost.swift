@@ -49,7 +49,7 @@ struct ServerHost {
         stop: [String]? = nil,
         start: [String]? = nil,
         programs: String? = nil
-    ) throws -> ServerOrder {
+    ) throws -> ServerOperation {
         let control = Self.asPostgres + ["\(bin)/pg_ctl", "-w", "-t", "10", "-s", "-D", server.directory]
         let log = "\(server.directory).restarted.log"
         var environment = ["DSN": server.place()]
@@ -67,7 +67,7 @@ struct ServerHost {
             ),
             sourceVariable: environment["SOURCE"].map { _ in "SOURCE" }
         )
-        return try ServerOrder(
+        return try ServerOperation(
             on: DatabaseDefinition(dsnVariable: "DSN", server: definition),
             named: "main",
             for: HookOrigin(environment),

@@ -185,10 +185,12 @@ import Testing
         _ = try commit.ask("BEGIN; SELECT pg_advisory_xact_lock_shared(1752132708, 1)")
         let orders = [self.fence(of: server), self.fence(of: server)]
         let clock = try fence.look(within: patience).clock
-        async let closed = OwnThread.run { try orders[0].close(8_000, within: .seconds(60)) }
+        async let closed = DedicatedThread.run { try orders[0].close(8_000, within: .seconds(60)) }
         let waits = "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND objid = 2 AND granted ="
         #expect(try await eventually { try server.execute("\(waits) true") == "1" })
-        async let late = OwnThread.run { try orders[1].permit(8_000, until: clock + 600_000, within: .seconds(60)) }
+        async let late = DedicatedThread.run {
+            try orders[1].permit(8_000, until: clock + 600_000, within: .seconds(60))
+        }
         #expect(try await eventually { try server.execute("\(waits) false") == "1" })
         _ = try commit.ask("COMMIT")
         #expect(try await closed.result == .done)
@@ -202,7 +204,7 @@ import Testing
             "synchronous_standby_names": "away", "synchronous_commit": "local",
         ])
         #expect(try permit(fence) == .done)
-        OwnThread.start { try? send(["SET synchronous_commit = on", Self.row], to: server) }
+        DedicatedThread.start { try? send(["SET synchronous_commit = on", Self.row], to: server) }
         let waits = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
         #expect(try await eventually { try server.execute(waits) == "1" })
         #expect(try fence.close(5_000, within: patience).result == .done)

@@ -119,14 +119,14 @@ import Testing
 
     @Test func aSignOfLifeWithoutLeadershipIsSeen() {
         let sign = WorldEvent.signOfLife(by: "controller1", since: world.scheduler.now)
-        #expect(complaints(of: LifeSigns(), about: [sign]).count == 1)
+        #expect(complaints(of: Heartbeats(), about: [sign]).count == 1)
     }
 
     @Test func aHookOfAHeldApplicationIsSeen() throws {
         #expect(world.store.goOn(with: "controller1", by: ["ada"], at: Self.time))
         let held = try #require(world.store.restoration?.heldEpoch)
         let hooks = [held, held.next].map { epoch in
-            let order = HookOrder(
+            let order = HookRequest(
                 key: HookKey(execution: "app1-1", step: "deploy", attempt: 1),
                 purpose: .run,
                 term: 1,

@@ -81,7 +81,7 @@ import Testing
             #expect(records.map(\.position) == [3, 4])
             #expect(records.map(\.event) == [.noted("a"), .noted("b")])
             #expect(records.allSatisfy { $0.term == 1 && $0.controller == "c1" && $0.at == Scene.now })
-            #expect(try await scene.board.position == 4)
+            #expect(try await scene.snapshot.position == 4)
             #expect(try await scene.journal.suffix(2) == records)
         }
     }

@@ -77,9 +77,9 @@ import Testing
         let opinion = VerdictOpinion(application: "shop", planVersion: 1, region: "east", verdict: .failed)
         try await store.publish(Publication(number: 1, opinions: [opinion]), by: scene.process)
         store.endSession(of: "c1")
-        #expect(store.board.leader == nil)
-        #expect(store.board.publications.isEmpty)
-        #expect(store.board.applications["shop"]?.votes.keys.sorted() == ["c1"])
+        #expect(store.snapshot.leader == nil)
+        #expect(store.snapshot.publications.isEmpty)
+        #expect(store.snapshot.applications["shop"]?.votes.keys.sorted() == ["c1"])
     }
 
     @Test(arguments: StoreFault.allCases)
@@ -90,7 +90,7 @@ import Testing
         #expect(error?.code == (fault == .unavailable ? .unavailable : .outcomeUnknown))
         let isWritten = fault == .outcomeUnknownAfterEffect
         #expect(store.journal.count == (isWritten ? 3 : 2))
-        #expect(store.board.position == (isWritten ? 3 : 2))
+        #expect(store.snapshot.position == (isWritten ? 3 : 2))
         try await scene.append([.noted("b")])
         #expect(store.journal.last?.event == .noted("b"))
     }

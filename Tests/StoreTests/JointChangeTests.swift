@@ -54,9 +54,9 @@ import TestSupport
         try await scene.expectRefused(saying: "2 of 3 outgoing controllers") { try await $0.append([completed]) }
         try await end("c2")
         try await scene.append([completed])
-        #expect(store.board.controllerSet == ControllerSetDescription(version: 3, members: ["c3", "c4", "c5"]))
-        #expect(store.board.oldGrantsEnded.isEmpty)
-        #expect(store.board.leader == nil, "c1 has no say any more")
+        #expect(store.snapshot.controllerSet == ControllerSetDescription(version: 3, members: ["c3", "c4", "c5"]))
+        #expect(store.snapshot.oldGrantsEnded.isEmpty)
+        #expect(store.snapshot.leader == nil, "c1 has no say any more")
         try await scene.expectRefused(saying: "not one of the configured") { _ in try await store.cast(vote(of: "c1")) }
     }
 

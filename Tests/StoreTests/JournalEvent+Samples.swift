@@ -50,7 +50,7 @@ extension JournalEvent {
         return proposal
     }
 
-    private static let order = OperatorOrder(
+    private static let order = Attribution(
         by: "ann",
         reason: "test",
         acceptedLoss: .seconds(1320),
@@ -83,7 +83,7 @@ extension JournalEvent {
         .failover(.verdictTaken(application: "shop", region: "east", verdict: .failed, evidence: ["a1 is silent"])),
         .failover(.proposalOpened(proposal(.scenario("region-failure", verdict: .failed)))),
         .failover(.proposalOpened(proposal(.failover(order)))),
-        .failover(.proposalOpened(proposal(.switchover(OperatorOrder(by: "ann", reason: "test"))))),
+        .failover(.proposalOpened(proposal(.switchover(Attribution(by: "ann", reason: "test"))))),
         .failover(.proposalOpened(proposal(.failback(order)))),
         .failover(.proposalOpened(proposal(.declaration(order)))),
         .closed(1),
@@ -262,7 +262,7 @@ extension JournalEvent {
             )
         ),
         .access(.tokenRemoved(name: "ci", by: "ann", reason: "test")),
-        .access(.orderTaken(key: OrderKey(by: "token/ci", text: "k", order: "1"), answer: "{}")),
+        .access(.orderTaken(key: IdempotencyKey(by: "token/ci", text: "k", order: "1"), answer: "{}")),
         .followUp(.reminded(.review("shop"))),
         .followUp(.equipped(application: "shop", with: ["database main in east"])),
         .dns(.adopted(application: "shop", group: "public", override: nil, by: "ann", reason: "test")),

@@ -18,7 +18,7 @@ import TestSupport
             let found = try await store.records(after: 0, limit: 1000)
             #expect(found.map(\.position.rawValue) == Array(1...UInt64(records)))
             let registration = try await store.register("c1", at: .somewhere)
-            #expect(registration.board.applications.isEmpty == false)
+            #expect(registration.snapshot.applications.isEmpty == false)
             try await store.close()
         }
     }

@@ -45,11 +45,11 @@ import Testing
     /// What holds in every store that goes on from the backup.
     private static func expectHeld(_ registration: Registration) throws {
         let floor = Restoration.floor(at: time)
-        let shop = try #require(registration.board.applications["shop"])
+        let shop = try #require(registration.snapshot.applications["shop"])
         #expect(registration.process.process.rawValue > floor)
-        #expect(registration.board.term.rawValue >= floor)
-        #expect(registration.board.leader == nil)
-        #expect(registration.board.controllerSet.version.rawValue >= floor)
+        #expect(registration.snapshot.term.rawValue >= floor)
+        #expect(registration.snapshot.leader == nil)
+        #expect(registration.snapshot.controllerSet.version.rawValue >= floor)
         #expect(registration.longestTerms == terms)
         #expect(shop.assignment == Assignment(epoch: Epoch(floor), region: "west", activatedEpoch: 1))
         #expect(shop.openProposal == nil && shop.votes.isEmpty)
@@ -58,15 +58,15 @@ import Testing
 
     @Test func theJournalAloneLeadsToTheBoard() async throws {
         let store = try await StoreKind.inMemory.withSceneAnswer(Self.history)
-        var state = CoordinationState(board: Board())
+        var state = CoordinationState(snapshot: CoordinationSnapshot())
         for record in store.journal { state.replay(record) }
-        let (replayed, board) = (state.board.applications["shop"], store.board.applications["shop"])
-        #expect(replayed?.assignment == board?.assignment)
-        #expect(replayed?.openProposal == board?.openProposal)
-        #expect(replayed?.lastProposal == board?.lastProposal)
+        let (replayed, snapshot) = (state.snapshot.applications["shop"], store.snapshot.applications["shop"])
+        #expect(replayed?.assignment == snapshot?.assignment)
+        #expect(replayed?.openProposal == snapshot?.openProposal)
+        #expect(replayed?.lastProposal == snapshot?.lastProposal)
         #expect(state.planVersions == ["shop": 2])
         #expect(state.freezes.keys.contains("shop"))
-        #expect(state.board.position == store.board.position && state.board.term == store.board.term)
+        #expect(state.snapshot.position == store.snapshot.position && state.snapshot.term == store.snapshot.term)
     }
 
     @Test func anEmptyDirectoryGoesOnFromABackup() async throws {
@@ -169,7 +169,7 @@ import Testing
                 return
             }
             let hasJoined = second.join(following)
-            #expect(hasJoined && second.state.board == journal.state.board)
+            #expect(hasJoined && second.state.snapshot == journal.state.snapshot)
             await #expect(throws: PortError.self, "it is not written over") {
                 try await etcd.write(second, replacing: false)
             }
@@ -204,7 +204,7 @@ import Testing
                 var journal = try RestoredJournal(backup: path)
                 #expect(journal.header?.head.longestTerms == Self.terms)
                 try journal.restore(Self.restoration("c1"), at: Self.time, on: "c1")
-                #expect(journal.state.board.applications["shop"]?.assignment.region == "west")
+                #expect(journal.state.snapshot.applications["shop"]?.assignment.region == "west")
             }
         }
     }
@@ -212,9 +212,11 @@ import Testing
 
 extension StoreKind {
     /// What a store says after a history.
-    fileprivate func withSceneAnswer(_ steps: [Scene.Step]) async throws -> (board: Board, journal: [JournalRecord]) {
-        var answer: (Board, [JournalRecord])?
-        try await withScene(steps) { scene in answer = (try await scene.board, try await scene.journal) }
+    fileprivate func withSceneAnswer(_ steps: [Scene.Step]) async throws -> (
+        snapshot: CoordinationSnapshot, journal: [JournalRecord]
+    ) {
+        var answer: (CoordinationSnapshot, [JournalRecord])?
+        try await withScene(steps) { scene in answer = (try await scene.snapshot, try await scene.journal) }
         return try #require(answer)
     }
 }

@@ -27,21 +27,21 @@ import Testing
             let terms = LeaseTerms(ttl: .seconds(300), fenceTimeout: .seconds(2))
             let left = HandOver([.init(application: "shop", guardian: guardian, epoch: 2, report: 9, terms: terms)])
             try await store.leave(left, by: scene.process)
-            var board = try await scene.board
+            var snapshot = try await scene.snapshot
             let journal = try await scene.journal
             // Where its controller stands is known to a process only, and told again by the next one.
-            board.places = [:]
+            snapshot.places = [:]
             try await store.close()
 
             let reopened = try SQLiteCoordinationStore(directory, controller: "c1")
             var boards = reopened.boards().makeAsyncIterator()
-            #expect(await boards.next() == board)
+            #expect(await boards.next() == snapshot)
             #expect(try await reopened.records(after: 0, limit: 100) == journal)
             let registration = try await reopened.register("c1", at: .somewhere)
             #expect(registration.process.process == 2)
             #expect(registration.handOver == left)
             #expect(registration.longestTerms == LeaseTerms(ttl: .milliseconds(2), fenceTimeout: .seconds(2)))
-            #expect(registration.board.applications["shop"]?.votes.isEmpty == true)
+            #expect(registration.snapshot.applications["shop"]?.votes.isEmpty == true)
             #expect(try await reopened.campaign(registration.process) == 2)
             scene = Scene(resuming: reopened, registration.process, term: 2)
             try await scene.take(.vote(2))
@@ -99,11 +99,11 @@ import Testing
             let other = await refusal { _ = try await store.register("c2", at: .somewhere) }
             #expect(other?.code == .rejected)
             let scene = try await Scene(store)
-            let before = try await scene.board
+            let before = try await scene.snapshot
             let three = await refusal { try await scene.append([.joint(2, ["c1", "c2", "c3"], from: ["c1"])]) }
             #expect(three?.code == .rejected)
             #expect(three?.message.contains("etcd") == true)
-            #expect(try await scene.board == before)
+            #expect(try await scene.snapshot == before)
             try await store.close()
         }
     }

@@ -62,15 +62,15 @@ struct Scene: Sendable {
         try await store.append(events, at: Self.now, by: process, term: term)
     }
 
-    var board: Board {
+    var snapshot: CoordinationSnapshot {
         get async throws {
             var boards = store.boards().makeAsyncIterator()
             return try #require(await boards.next())
         }
     }
 
-    var shop: ApplicationBoard {
-        get async throws { try #require(try await board.applications[Self.application]) }
+    var shop: ApplicationSnapshot {
+        get async throws { try #require(try await snapshot.applications[Self.application]) }
     }
 
     var epoch: Epoch {
@@ -100,7 +100,7 @@ struct Scene: Sendable {
         sourceLocation: SourceLocation = #_sourceLocation,
         _ act: (Scene) async throws -> Void
     ) async throws {
-        let before = (try await board, try await journal)
+        let before = (try await snapshot, try await journal)
         let error = await #expect(throws: PortError.self, sourceLocation: sourceLocation) { try await act(self) }
         #expect(error?.code == .conditionFailed, sourceLocation: sourceLocation)
         #expect(
@@ -109,7 +109,7 @@ struct Scene: Sendable {
             sourceLocation: sourceLocation
         )
         #expect(error?.message.contains("\n") == false, sourceLocation: sourceLocation)
-        let after = (try await board, try await journal)
+        let after = (try await snapshot, try await journal)
         #expect(before == after, sourceLocation: sourceLocation)
     }
 }

@@ -91,18 +91,18 @@ import Testing
             let error = try await firstError { try await scene.append([.noted(String(repeating: "x", count: 500))]) }
             #expect(error.code == .unavailable)
             #expect(error.message.contains("no room") && error.message.contains("nothing was written"), "\(error)")
-            let (board, journal) = (try await scene.board, try await scene.journal)
-            #expect(UInt64(journal.count) == board.position.rawValue)
+            let (snapshot, journal) = (try await scene.snapshot, try await scene.journal)
+            #expect(UInt64(journal.count) == snapshot.position.rawValue)
             let vote = try await scene.vote(for: 1)
             let refused = await #expect(throws: PortError.self) { try await store.cast(vote) }
             #expect(refused?.code == .unavailable)
-            #expect(try await scene.board == board)
+            #expect(try await scene.snapshot == snapshot)
 
             try FileManager.default.removeItem(atPath: filler)
             try await store.cast(vote)
             try await scene.take(.commit(1))
             try await store.close()
-            #expect(try OfflineJournal(directory).verify().lastGood == board.position.next)
+            #expect(try OfflineJournal(directory).verify().lastGood == snapshot.position.next)
         }
     }
 

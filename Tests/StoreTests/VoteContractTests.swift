@@ -90,13 +90,13 @@ import Testing
         try await kind.withScene([.open(1), .vote(1)]) { scene throws in
             let before = try await scene.shop
             let registration = try await scene.store.register(StoreKind.controller, at: .somewhere)
-            let shop = try #require(registration.board.applications["shop"])
+            let shop = try #require(registration.snapshot.applications["shop"])
             #expect(registration.process.process == scene.process.process.next)
             #expect(shop.votes.isEmpty)
             #expect(shop.openProposal == before.openProposal)
             #expect(shop.sequences["c1"] == before.sequences["c1"]?.next)
-            #expect(registration.board.leader == nil)
-            #expect(try await scene.board == registration.board)
+            #expect(registration.snapshot.leader == nil)
+            #expect(try await scene.snapshot == registration.snapshot)
         }
     }
 
@@ -119,7 +119,7 @@ import Testing
             try await scene.expectRefused(saying: "replaced") { _ = try await $0.store.campaign($0.process) }
             #expect(try await scene.store.campaign(next) == scene.term.next)
             try await scene.store.resign(scene.process, term: scene.term)
-            #expect(try await scene.board.leader == "c1")
+            #expect(try await scene.snapshot.leader == "c1")
         }
     }
 
@@ -147,7 +147,7 @@ import Testing
             try await store.leave(left(7), by: scene.process)
             let second = try await store.register(StoreKind.controller, at: .somewhere)
             #expect(second.handOver == left(7))
-            #expect(second.board.handOvers == [StoreKind.controller: left(7)], "the leader sees it")
+            #expect(second.snapshot.handOvers == [StoreKind.controller: left(7)], "the leader sees it")
             try await scene.expectRefused(saying: "replaced") { try await $0.store.leave(left(8), by: $0.process) }
             try await scene.expectRefused(saying: "replaced") {
                 try await $0.store.forget(left(7), of: StoreKind.controller, by: $0.process)
@@ -168,9 +168,9 @@ import Testing
             let opinion = VerdictOpinion(application: "shop", planVersion: 1, region: "east", verdict: .failed)
             let publication = Publication(number: 1, opinions: [opinion])
             try await scene.store.publish(publication, by: scene.process)
-            #expect(try await scene.board.publications == ["c1": publication])
+            #expect(try await scene.snapshot.publications == ["c1": publication])
             _ = try await scene.store.register(StoreKind.controller, at: .somewhere)
-            #expect(try await scene.board.publications.isEmpty)
+            #expect(try await scene.snapshot.publications.isEmpty)
             try await scene.expectRefused(saying: "replaced") {
                 try await $0.store.publish(publication, by: $0.process)
             }
@@ -184,10 +184,10 @@ import Testing
             let (first, second) = (Publication(number: 1, opinions: [opinion]), Publication(number: 2, opinions: []))
             try await scene.store.publish(second, by: scene.process)
             try await scene.store.publish(first, by: scene.process)
-            #expect(try await scene.board.publications == ["c1": second])
+            #expect(try await scene.snapshot.publications == ["c1": second])
             let successor = try await scene.store.register(StoreKind.controller, at: .somewhere)
             try await scene.store.publish(first, by: successor.process)
-            #expect(try await scene.board.publications == ["c1": first], "each process counts for itself")
+            #expect(try await scene.snapshot.publications == ["c1": first], "each process counts for itself")
         }
     }
 
@@ -196,7 +196,7 @@ import Testing
         try await kind.withScene { scene throws in
             var boards = scene.store.boards().makeAsyncIterator()
             let present = await boards.next()
-            #expect(try await present == scene.board)
+            #expect(try await present == scene.snapshot)
             try await scene.append([.noted("a")])
             try await scene.append([.noted("b")])
             let newest = await boards.next()

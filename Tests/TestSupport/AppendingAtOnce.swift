@@ -20,7 +20,7 @@ extension CoordinationState {
         at time: Timestamp,
         by process: ControllerProcess,
         term: Term
-    ) throws(BoardRefusal) -> [JournalRecord] {
+    ) throws(StoreRefusal) -> [JournalRecord] {
         try append(events.map { DatedEvent($0, at: time) }, by: process, term: term)
     }
 }

@@ -55,7 +55,7 @@ extension Controller {
     }
 
     /// By the plan as it is when the step is ordered; a job may begin after the next one was applied.
-    private func part(of order: StepOrder) -> NamedInPlan {
+    private func part(of order: StepRequest) -> NamedInPlan {
         NamedInPlan(order, of: machine?.cluster.applications[order.application]?.plan)
     }
 
@@ -116,7 +116,7 @@ extension Controller {
     }
 
     /// A call that nothing outside would refuse if it came late is made only within the effect window (rule S3).
-    func perform(_ order: StepOrder, _ part: NamedInPlan) async -> Execution.TryResult {
+    func perform(_ order: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
         let work = StepWork(ports: ports, part: part)
         guard let entry = order.action.uses.kind?.entry, entry.actsOutside, !entry.isFenced else {
             return await work.perform(order)
@@ -153,7 +153,7 @@ extension Controller {
 
     // MARK: Votes
 
-    private func carryOut(_ order: LeaseKeeper.Effect, for application: ApplicationID) async {
+    private func carryOut(_ order: LeaseGrantor.Effect, for application: ApplicationID) async {
         guard let process else { return }
         switch order {
         case .cast(let vote): handle(.leaseStoreAnswered(application, .voteEnded(vote, await cast(vote))))
@@ -177,7 +177,7 @@ extension Controller {
         }
     }
 
-    private func cast(_ vote: Vote) async -> LeaseKeeper.StoreResult {
+    private func cast(_ vote: Vote) async -> LeaseGrantor.StoreResult {
         do throws(PortError) {
             try await ports.store.cast(vote)
             return .stored
@@ -191,7 +191,7 @@ extension Controller {
         _ process: ControllerProcess,
         _ application: ApplicationID,
         _ epoch: Epoch
-    ) async -> LeaseKeeper.WithdrawalResult {
+    ) async -> LeaseGrantor.WithdrawalResult {
         do throws(PortError) {
             return .stored(try await ports.store.withdraw(process, application: application, epoch: epoch))
         } catch {

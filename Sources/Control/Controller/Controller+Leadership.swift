@@ -6,11 +6,11 @@ import Ports
 // The board, what other leaders have written, and leadership: how it is won, kept and given up.
 extension Controller {
     func watchBoard() async throws {
-        for await board in ports.store.boards() {
-            if let term, !isLed(board, since: term) {
+        for await snapshot in ports.store.boards() {
+            if let term, !isLed(snapshot, since: term) {
                 await stepDown(after: PortError(.conditionFailed, "the store says that this controller does not lead"))
             }
-            handle(.boardChanged(board))
+            handle(.boardChanged(snapshot))
             news.continuation.yield()
         }
     }
@@ -21,8 +21,8 @@ extension Controller {
     }
 
     /// Whether a board permits this controller's leadership: a board from before the election does not count.
-    private func isLed(_ board: Board, since term: Term) -> Bool {
-        board.term < term || (board.term == term && board.leader == settings.id)
+    private func isLed(_ snapshot: CoordinationSnapshot, since term: Term) -> Bool {
+        snapshot.term < term || (snapshot.term == term && snapshot.leader == settings.id)
     }
 
     /// Takes in what other leaders have written. Returns whether nothing is missing: a read that failed is not an end.
@@ -81,7 +81,7 @@ extension Controller {
         }
     }
 
-    private var isMember: Bool { machine?.board.controllerSet.includes(settings.id) ?? false }
+    private var isMember: Bool { machine?.snapshot.controllerSet.includes(settings.id) ?? false }
 
     private func win(_ process: ControllerProcess) async throws(PortError) -> Term? {
         do throws(PortError) {

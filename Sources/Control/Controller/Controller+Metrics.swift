@@ -9,7 +9,7 @@ struct Tally: Sendable {
     var failedMessages: [ChannelID: Int] = [:]
 }
 
-extension Controller: MetricsDesk {
+extension Controller: MetricsSource {
     package var hasStarted: Bool { machine != nil }
     package var leadsForCertain: Bool { machine?.leadsForCertain ?? false }
 

@@ -40,7 +40,12 @@ extension Controller {
         }
     }
 
-    private func carryOut(_ command: OperatorCommand, key: OrderKey?, by name: OperatorName, for number: RequestNumber)
+    private func carryOut(
+        _ command: OperatorCommand,
+        key: IdempotencyKey?,
+        by name: OperatorName,
+        for number: RequestNumber
+    )
         async
     {
         switch command {
@@ -230,7 +235,7 @@ extension Controller {
 }
 
 // People who open the link in a page.
-extension Controller: LinkDesk {
+extension Controller: LinkHandler {
     package func linkedIncident(_ id: IncidentID, on channel: ChannelID) -> LinkedIncident? {
         machine?.linkedIncident(id, on: channel, at: ports.time.now.wall)
     }
@@ -255,10 +260,10 @@ extension Controller: LinkDesk {
 }
 
 extension OperatorCall {
-    fileprivate func orderKey(of name: OperatorName) throws -> OrderKey? {
+    fileprivate func orderKey(of name: OperatorName) throws -> IdempotencyKey? {
         guard let key, !command.isQuestion else { return nil }
         let order = String(decoding: try OperatorJSON.body(of: OperatorCall(command)), as: UTF8.self)
-        return OrderKey(by: name, text: key, order: String(order.fingerprint, radix: 16))
+        return IdempotencyKey(by: name, text: key, order: String(order.fingerprint, radix: 16))
     }
 }
 
@@ -270,7 +275,7 @@ extension OperatorAnswer {
 }
 
 /// Which operator waits for which answer.
-struct RequestBook {
+struct PendingRequests {
     /// A request that has no answer yet.
     struct Entry {
         let id: OperatorRequest.ID

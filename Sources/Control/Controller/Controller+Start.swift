@@ -17,11 +17,11 @@ extension Controller {
             registration: LeaseRegistration(
                 controller: settings.id,
                 process: registration.process.process,
-                controllerSet: registration.board.controllerSet,
+                controllerSet: registration.snapshot.controllerSet,
                 longestTerms: registration.longestTerms,
                 handOver: registration.handOver
             ),
-            board: registration.board,
+            snapshot: registration.snapshot,
             cluster: cluster,
             startedAt: ports.time.now.instant
         )

@@ -29,7 +29,7 @@ package actor Controller {
     private var isReady = false
     /// Records were missing among those that were followed.
     var isJournalMissed = false
-    var requests = RequestBook()
+    var requests = PendingRequests()
     var tally = Tally()
     /// Until the cluster state is known there is no machine: the agents that have connected, and the obstacle to the start.
     var start = StartState()

@@ -35,7 +35,7 @@ struct DNSWork: Sendable {
     // MARK: Watching
 
     /// How the primary's records stand against what is wanted.
-    func sight() async -> DNSSight {
+    func sight() async -> DNSObservation {
         do throws(PortError) {
             if let steering { return try await sight(by: steering) }
             switch try await decide(.repair).0 {
@@ -51,7 +51,7 @@ struct DNSWork: Sendable {
     }
 
     /// Where customers go is known also while the service takes no requests: steered records are there for that time.
-    private func sight(by steering: any DNSSteering) async throws(PortError) -> DNSSight {
+    private func sight(by steering: any DNSSteering) async throws(PortError) -> DNSObservation {
         do throws(PortError) {
             let defects = try await steering.defects()
             guard defects.isEmpty else { return .untouchable(defects, mayBeAdopted: true) }
@@ -63,7 +63,7 @@ struct DNSWork: Sendable {
     }
 
     /// Writes what is wanted, and looks again.
-    func repair() async -> DNSSight {
+    func repair() async -> DNSObservation {
         do throws(PortError) {
             if case .write(let changes) = try await decide(.repair).0 { try await provider.get().replace(changes) }
             return await sight()

@@ -8,7 +8,7 @@ struct StepWork: Sendable {
     let ports: ControllerPorts
     let part: NamedInPlan
 
-    func perform(_ order: StepOrder) async -> Execution.TryResult {
+    func perform(_ order: StepRequest) async -> Execution.TryResult {
         switch order.action.controllerStep {
         case .dnsFailover: await failOver(order)
         case .httpVerify: await verify(order)
@@ -17,7 +17,7 @@ struct StepWork: Sendable {
         }
     }
 
-    func inspect(_ order: StepOrder) async -> Execution.Inspection {
+    func inspect(_ order: StepRequest) async -> Execution.Inspection {
         switch order.action.controllerStep {
         case .dnsFailover: await lookForFailover(order)
         case .httpVerify: .notDone
@@ -28,13 +28,13 @@ struct StepWork: Sendable {
 
     // MARK: dns.failover
 
-    private func work(for order: StepOrder) -> DNSWork? {
+    private func work(for order: StepRequest) -> DNSWork? {
         guard let group = part.group, let region = order.action.with["to"]?.scalarText else { return nil }
         let token = DNSToken(application: order.application, epoch: order.epoch, region: RegionID(region))
         return DNSWork(ports.dns, DNSTask(application: order.application, group: group, token: token))
     }
 
-    private func failOver(_ order: StepOrder) async -> Execution.TryResult {
+    private func failOver(_ order: StepRequest) async -> Execution.TryResult {
         guard let work = work(for: order) else {
             return .refused(reason: "the step names no DNS group of the plan, or no region")
         }
@@ -69,7 +69,7 @@ struct StepWork: Sendable {
     /// Shorter than an execution's patience with a look.
     private static var longestLook: Duration { .seconds(10) }
 
-    private func lookForFailover(_ order: StepOrder) async -> Execution.Inspection {
+    private func lookForFailover(_ order: StepRequest) async -> Execution.Inspection {
         guard let work = work(for: order) else { return .notDone }
         do throws(PortError) {
             guard try await work.isDone() else { return .notDone }
@@ -82,7 +82,7 @@ struct StepWork: Sendable {
 
     // MARK: http.verify
 
-    private func verify(_ order: StepOrder) async -> Execution.TryResult {
+    private func verify(_ order: StepRequest) async -> Execution.TryResult {
         let with = order.action.with
         let timeout = with["timeout"]?.scalarText.flatMap { Duration(text: $0) } ?? order.timeout
         guard let request = WebRequest(with, timeout: timeout) else {
@@ -101,7 +101,7 @@ struct StepWork: Sendable {
     }
 
     /// The addresses to connect to: the given ones, those of the target, or one chosen by DNS. `nil` if the plan has none.
-    private func pinnedAddresses(of order: StepOrder) -> [String?]? {
+    private func pinnedAddresses(of order: StepRequest) -> [String?]? {
         switch order.action.with["pinned"] {
         case .list(let addresses): addresses.map(\.scalarText)
         case .flag(true): part.targetAddresses.isEmpty ? nil : part.targetAddresses
@@ -111,7 +111,7 @@ struct StepWork: Sendable {
 
     // MARK: notify
 
-    private func notify(_ order: StepOrder) async -> Execution.TryResult {
+    private func notify(_ order: StepRequest) async -> Execution.TryResult {
         guard let channel = part.channel, let text = order.action.with["text"]?.scalarText else {
             return .refused(reason: "the step names no channel of the plan, or no text")
         }
@@ -159,7 +159,7 @@ struct NamedInPlan: Sendable {
     /// The addresses that the plan's records have for the step's target, or the name that has them.
     var targetAddresses: [String] = []
 
-    init(_ order: StepOrder, of plan: Plan?) {
+    init(_ order: StepRequest, of plan: Plan?) {
         let name = order.action.with["record"]?.scalarText
         group = plan?.dns.first { $0.id.rawValue == name }
         let channelName = order.action.with["channel"]?.scalarText

@@ -24,7 +24,7 @@ package struct LinkServer: Sendable {
         port: Int,
         tls: ReloadableTLS?,
         links: PageLinks,
-        desk: any LinkDesk
+        desk: any LinkHandler
     ) async throws(PortError) -> LinkServer {
         do throws(ListeningFailure) {
             let server = try await WebServer.listen(
@@ -47,7 +47,7 @@ package struct LinkServer: Sendable {
     private static func answer(
         to request: WebServer.Request,
         _ links: PageLinks,
-        _ desk: any LinkDesk
+        _ desk: any LinkHandler
     ) async -> WebServer.Reply {
         guard let claim = PageLinks.claim(in: request.target),
             let incident = await desk.linkedIncident(claim.incident, on: claim.channel),
@@ -80,7 +80,7 @@ package struct LinkServer: Sendable {
     private static func name(in body: [UInt8]) -> OperatorName? {
         let fields = String(decoding: body, as: UTF8.self).fields(separatedBy: "&")
         let name = fields.first { $0.utf8.starts(with: "name=".utf8) }?.dropFirstScalars(5).escaping(["+": " "])
-        return name?.removingPercentEncoding.flatMap { OperatorName(told: $0) }
+        return name?.removingPercentEncoding.flatMap { OperatorName(unverified: $0) }
     }
 
     private static let mostConnections = 64

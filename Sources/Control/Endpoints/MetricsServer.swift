@@ -17,7 +17,7 @@ package struct MetricsServer: Sendable {
     package static func listen(
         host: String,
         port: Int,
-        desk: any MetricsDesk,
+        desk: any MetricsSource,
         own: @escaping @Sendable (inout Metrics) -> Void
     ) async throws(PortError) -> MetricsServer {
         let pages = Pages(desk: desk, own: own)
@@ -45,12 +45,12 @@ package struct MetricsServer: Sendable {
 }
 
 private actor Pages {
-    private let desk: any MetricsDesk
+    private let desk: any MetricsSource
     private let own: @Sendable (inout Metrics) -> Void
     /// Those who ask meanwhile get the same answer: however many ask, measuring takes one processor at most.
     private var measuring: Task<Metrics, Never>?
 
-    init(desk: any MetricsDesk, own: @escaping @Sendable (inout Metrics) -> Void) {
+    init(desk: any MetricsSource, own: @escaping @Sendable (inout Metrics) -> Void) {
         (self.desk, self.own) = (desk, own)
     }
 

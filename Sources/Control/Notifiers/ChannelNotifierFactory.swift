@@ -9,7 +9,7 @@ package struct ChannelNotifierFactory: NotifierFactory {
     private let logger: Logger
     private let web = WebClient()
     private let receipts = Receipts()
-    private let putOff: PutOffMail
+    private let putOff: DeferredMail
 
     /// - Parameters:
     ///   - time: its wall clock goes into signatures.
@@ -17,7 +17,7 @@ package struct ChannelNotifierFactory: NotifierFactory {
     package init(time: any TimeSource, logger: Logger) {
         self.time = time
         self.logger = logger
-        putOff = PutOffMail(time: time, logger: logger)
+        putOff = DeferredMail(time: time, logger: logger)
     }
 
     package func notifier(for channel: Domain.Channel) throws(PortError) -> any Notifier {

@@ -11,10 +11,10 @@ struct EmailNotifier: Notifier {
     private let server: MailServer
     private let sender: String
     private let receivers: [String]
-    private let putOff: PutOffMail
+    private let putOff: DeferredMail
 
     /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
-    init(_ parameters: Parameters, of place: String, _ putOff: PutOffMail) throws(PortError) {
+    init(_ parameters: Parameters, of place: String, _ putOff: DeferredMail) throws(PortError) {
         let parameters = try ProviderParameters(parameters, of: ChannelKind.email, place)
         guard let server = try parameters.text("server").flatMap({ HostAndPort($0) }) else {
             throw parameters.wrong("server", "must be a mail server such as smtp.example.com")
@@ -70,7 +70,7 @@ struct EmailNotifier: Notifier {
 
     /// - Returns: what the server has against it.
     private func send(_ message: String, to receiver: String) async throws(PortError) -> PortError? {
-        try await OwnThread.run { () throws(PortError) in try server.send(message, from: sender, to: receiver) }
+        try await DedicatedThread.run { () throws(PortError) in try server.send(message, from: sender, to: receiver) }
     }
 }
 
@@ -149,7 +149,7 @@ struct EmailMessage {
 
 /// E-mails that a server has taken for some of their receivers and put off for others, as greylisting does with strangers. Each is sent
 /// again to that receiver alone, as mail servers do, until it is taken or overtaken by newer news.
-final class PutOffMail: Sendable {
+final class DeferredMail: Sendable {
     private struct Letter {
         let number: Int
         let notification: Domain.Notification

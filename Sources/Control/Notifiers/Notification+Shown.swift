@@ -22,21 +22,3 @@ extension Notification {
     /// Room for the line that counts the others.
     private static let longestRest = 60
 }
-
-extension String {
-    /// The text as the content of an element of HTML, or in a message of Slack.
-    var escapedForMarkup: String {
-        escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;"])
-    }
-
-    /// The text, or its beginning. Services count in UTF-16.
-    func shortened(to longest: Int) -> String {
-        guard utf16.count > longest else { return self }
-        var rest = longest - 1
-        let beginning = prefix { character in
-            rest -= character.utf16.count
-            return rest >= 0
-        }
-        return beginning + "…"
-    }
-}

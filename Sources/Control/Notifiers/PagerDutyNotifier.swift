@@ -150,7 +150,7 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
         }
         return answer.incidents.flatMap(\.acknowledgements).filter(\.acknowledger.isPerson)
             .map { entry in
-                let time = Timestamp(seconds: Int64(entry.at.timeIntervalSince1970))
+                let time = Timestamp(milliseconds: Int64(entry.at.timeIntervalSince1970) * 1000)
                 return Acknowledgement(by: entry.acknowledger.name, at: time)
             }.sorted { $0.at < $1.at }
     }
@@ -174,7 +174,7 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
             /// What Holdfast itself acknowledges there, after an operator's command, is by the service.
             var isPerson: Bool { type.hasPrefix("user") }
 
-            var name: OperatorName { summary.flatMap { OperatorName(told: $0) } ?? OperatorName(id) }
+            var name: OperatorName { summary.flatMap { OperatorName(unverified: $0) } ?? OperatorName(id) }
         }
 
         let incidents: [Incident]

@@ -26,7 +26,7 @@ package struct CalendarRotaReader: RotaReader {
         let calendar =
             source.hasPrefix("/") ? try SmallFile.contents(source, atMost: Self.longest) : try await page(source)
         // A long calendar takes its time, and others wait for these threads.
-        return try await OwnThread.run { () throws(PortError) in
+        return try await DedicatedThread.run { () throws(PortError) in
             try CalendarEvents(calendar, in: zone).turn(among: contacts, at: time)
         }
     }

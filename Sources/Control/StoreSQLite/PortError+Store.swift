@@ -16,7 +16,7 @@ extension PortError {
     init(_ error: any Error, in phase: TransactionPhase, of directory: StoreDirectory) {
         switch error {
         case let error as PortError: self = error
-        case let error as BoardRefusal: self = PortError(.conditionFailed, error.message)
+        case let error as StoreRefusal: self = PortError(.conditionFailed, error.message)
         case let error as JournalDamage: self = PortError(error, in: directory)
         case let error as JournalFormatError: self = PortError(error)
         case let error as DatabaseError: self = PortError(error, in: phase, of: directory)

@@ -20,8 +20,8 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     private let directory: StoreDirectory
     let controller: ControllerID
     private let executor: StoreExecutor
-    private let feed: BoardFeed
-    private let room: StoreRoom
+    private let feed: SnapshotFeed
+    private let room: StoreSpace
     private var lock: DirectoryLock?
     private var connection: Connection
     /// The state that ends with the process.
@@ -37,7 +37,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     package init(_ directory: StoreDirectory, controller: ControllerID) throws(PortError) {
         try directory.create()
         let lock = try DirectoryLock(directory)
-        let room = StoreRoom(in: directory)
+        let room = StoreSpace(in: directory)
         let connection = try Self.open(directory, of: controller, with: room)
         self.directory = directory
         self.controller = controller
@@ -45,14 +45,14 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         self.connection = .open(connection)
         self.room = room
         executor = StoreExecutor()
-        feed = BoardFeed(try connection.read { try BoardTables.load($0).board })
+        feed = SnapshotFeed(try connection.read { try SnapshotTables.load($0).snapshot })
     }
 
     /// After a crash on a full disk, opening it needs room too.
     private static func open(
         _ directory: StoreDirectory,
         of controller: ControllerID,
-        with room: StoreRoom
+        with room: StoreSpace
     ) throws(PortError) -> StoreConnection {
         do throws(PortError) { return try StoreConnection(directory, controller: controller) } catch {
             guard error.code == .unavailable, room.use() else { throw error }
@@ -79,11 +79,11 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         guard controller == self.controller else {
             throw PortError(.rejected, "the store in \(directory) serves the controller \(self.controller) only")
         }
-        return try change { state throws(BoardRefusal) in
+        return try change { state throws(StoreRefusal) in
             let process = state.register(controller, at: place)
             let registration = Registration(
                 process: process,
-                board: state.board,
+                snapshot: state.snapshot,
                 longestTerms: state.longestTerms
             )
             return (registration, [])
@@ -95,11 +95,11 @@ package actor SQLiteCoordinationStore: CoordinationStore {
 
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
         room.keep()
-        return try change { state throws(BoardRefusal) in (try state.campaign(process), []) }
+        return try change { state throws(StoreRefusal) in (try state.campaign(process), []) }
     }
 
     package func resign(_ process: ControllerProcess, term: Term) async throws(PortError) {
-        try change { state throws(BoardRefusal) in (state.resign(process, term: term), []) }
+        try change { state throws(StoreRefusal) in (state.resign(process, term: term), []) }
     }
 
     package func append(
@@ -107,14 +107,14 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         by process: ControllerProcess,
         term: Term
     ) async throws(PortError) -> [JournalRecord] {
-        try change { state throws(BoardRefusal) in
+        try change { state throws(StoreRefusal) in
             let records = try state.append(events, by: process, term: term)
             return (records, records)
         }
     }
 
     package func cast(_ vote: Vote) async throws(PortError) {
-        try change { state throws(BoardRefusal) in (try state.cast(vote), []) }
+        try change { state throws(StoreRefusal) in (try state.cast(vote), []) }
     }
 
     package func withdraw(
@@ -122,39 +122,39 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         application: ApplicationID,
         epoch: Epoch
     ) async throws(PortError) -> VoteSequence {
-        try change { state throws(BoardRefusal) in
+        try change { state throws(StoreRefusal) in
             (try state.withdraw(process, application: application, epoch: epoch), [])
         }
     }
 
     package func raiseLeaseTerms(to terms: LeaseTerms) async throws(PortError) {
-        try change { state throws(BoardRefusal) in (state.raiseLeaseTerms(to: terms), []) }
+        try change { state throws(StoreRefusal) in (state.raiseLeaseTerms(to: terms), []) }
     }
 
     package func leave(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        try change { state throws(BoardRefusal) in (try state.leave(handOver, by: process), []) }
+        try change { state throws(StoreRefusal) in (try state.leave(handOver, by: process), []) }
     }
 
     package func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
         async throws(PortError)
     {
-        try change { state throws(BoardRefusal) in (try state.forget(handOver, of: owner, by: process), []) }
+        try change { state throws(StoreRefusal) in (try state.forget(handOver, of: owner, by: process), []) }
     }
 
     package func recordOldGrantsEnded(
         by process: ControllerProcess,
         before version: ControllerSetVersion
     ) async throws(PortError) {
-        try change { state throws(BoardRefusal) in
+        try change { state throws(StoreRefusal) in
             (try state.recordOldGrantsEnded(by: process, before: version), [])
         }
     }
 
     package func publish(_ publication: Publication, by process: ControllerProcess) async throws(PortError) {
-        try change { state throws(BoardRefusal) in (try state.publish(publication, by: process), []) }
+        try change { state throws(StoreRefusal) in (try state.publish(publication, by: process), []) }
     }
 
-    package nonisolated func boards() -> AsyncStream<Board> { feed.boards() }
+    package nonisolated func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
 
     package func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
         try attempt { connection throws(PortError) in
@@ -166,24 +166,24 @@ package actor SQLiteCoordinationStore: CoordinationStore {
 
     /// One write: the rules decide inside the transaction, on what is stored, and what they decide is stored in it.
     private func change<Answer>(
-        _ decide: (inout CoordinationState) throws(BoardRefusal) -> (Answer, [JournalRecord])
+        _ decide: (inout CoordinationState) throws(StoreRefusal) -> (Answer, [JournalRecord])
     ) throws(PortError) -> Answer {
         let (publications, places) = (self.publications, self.places)
-        let (answer, board) = try attempt { connection throws(PortError) in
+        let (answer, snapshot) = try attempt { connection throws(PortError) in
             try connection.transact(makingRoom: room.use) { database in
-                var state = try BoardTables.load(database)
-                state.board.publications = publications
-                state.board.places = places
+                var state = try SnapshotTables.load(database)
+                state.snapshot.publications = publications
+                state.snapshot.places = places
                 let old = state
                 let (answer, records) = try decide(&state)
                 try JournalTable.append(records, to: database)
-                try BoardTables.save(state, replacing: old, in: database)
-                return (answer, state.board)
+                try SnapshotTables.save(state, replacing: old, in: database)
+                return (answer, state.snapshot)
             }
         }
-        self.publications = board.publications
-        self.places = board.places
-        feed.tell(board)
+        self.publications = snapshot.publications
+        self.places = snapshot.places
+        feed.tell(snapshot)
         return answer
     }
 
@@ -211,10 +211,10 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         case .inDoubt:
             let opened = try StoreConnection(directory, controller: controller)
             connection = .open(opened)
-            var board = try opened.read { try BoardTables.load($0).board }
-            board.publications = publications
-            board.places = places
-            feed.tell(board)
+            var snapshot = try opened.read { try SnapshotTables.load($0).snapshot }
+            snapshot.publications = publications
+            snapshot.places = places
+            feed.tell(snapshot)
             return opened
         }
     }
@@ -234,8 +234,8 @@ extension SQLiteCoordinationStore: BackupSource {
         let (controller, places) = (self.controller, self.places)
         return try attempt { connection throws(PortError) in
             try connection.read { database in
-                var state = try BoardTables.load(database)
-                state.board.places = places
+                var state = try SnapshotTables.load(database)
+                state.snapshot.places = places
                 let head = BackupHead(state, try JournalTable.end(of: database), of: controller, at: time)
                 let entries = try JournalTable.entries(after: position, limit: BackupPage.mostRecords, in: database)
                 return BackupPage(head, entries)

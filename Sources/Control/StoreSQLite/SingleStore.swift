@@ -17,7 +17,7 @@ package final class SingleStore: Sendable {
         guard try StoreConnection.contents(of: directory) == .store else { return nil }
         self.lock = lock
         connection = try StoreConnection(directory, controller: controller)
-        state = try connection.read { try BoardTables.load($0) }
+        state = try connection.read { try SnapshotTables.load($0) }
         end = try connection.read { try JournalTable.end(of: $0) }
     }
 

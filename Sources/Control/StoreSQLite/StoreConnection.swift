@@ -16,11 +16,11 @@ struct StoreConnection {
             try Self.refuseForeign(queue, controller: controller, in: directory)
             try Self.checkPages(of: queue, in: directory)
             try StoreSchema.migrator.migrate(queue)
-            try queue.read { try BoardTables.refuse($0, unless: kind, in: directory) }
+            try queue.read { try SnapshotTables.refuse($0, unless: kind, in: directory) }
             try queue.writeWithoutTransaction { database in
                 try database.inTransaction(.immediate) {
-                    if try BoardTables.controller(in: database) == nil {
-                        try BoardTables.create(for: controller, as: kind, in: database)
+                    if try SnapshotTables.controller(in: database) == nil {
+                        try SnapshotTables.create(for: controller, as: kind, in: database)
                     }
                     try JournalTable.verify(in: database)
                     return .commit
@@ -133,7 +133,7 @@ struct StoreConnection {
                 )
             }
             guard try database.tableExists("store") else { return }
-            if let owner = try BoardTables.controller(in: database), owner != controller {
+            if let owner = try SnapshotTables.controller(in: database), owner != controller {
                 throw PortError(
                     .rejected,
                     "the data directory \(directory) belongs to the controller \(owner), not to \(controller): name its own"

@@ -135,9 +135,9 @@ final class DirectoryLock: Sendable {
 }
 
 /// Room on the disk of a store that nothing else can take: a full disk must not keep a failover from being recorded.
-final class StoreRoom: Sendable {
+final class StoreSpace: Sendable {
     private let directory: StoreDirectory
-    private let watch = Mutex(SupplyWatch())
+    private let watch = Mutex(ResourceTracker())
     /// The store lives on this room: what is free now is no good news.
     private let isInUse = Mutex(false)
 
@@ -173,7 +173,7 @@ final class StoreRoom: Sendable {
 
     /// Why people have to make room on the disk; `nil` while there is enough.
     var shortage: String? {
-        let disk = Supply.disks(of: [(directory.path, "no failover can be recorded, and none begins")])
+        let disk = HostResource.disks(of: [(directory.path, "no failover can be recorded, and none begins")])
         if let found = watch.withLock({ $0.shortages(of: disk) }).first { return "\(found.subject): \(found.text)" }
         guard isInUse.withLock({ $0 }) else { return nil }
         return "the disk of \(directory) was full, and the store lives on the last \(Self.size >> 20) MB: make room"

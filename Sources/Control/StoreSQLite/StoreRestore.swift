@@ -34,7 +34,7 @@ package enum StoreRestore {
             try connection.transact { database in
                 try journal.forEach { entry throws(PortError) in try copy(entry, to: database, fresh) }
                 if !isCopy {
-                    try BoardTables.save(journal.state, replacing: try BoardTables.load(database), in: database)
+                    try SnapshotTables.save(journal.state, replacing: try SnapshotTables.load(database), in: database)
                 }
             }
             try connection.close()

@@ -7,7 +7,7 @@ extension AgentMachine {
         case connected(ControllerID)
         case received(ControllerID, ControllerMessage)
         case checkEnded(CheckKey, Observation)
-        case guardianTold(ApplicationID, Guardian.Event)
+        case guardianTold(ApplicationID, LeaseHolder.Event)
         case hookPrinted(HookOutput)
         case hookEnded(HookStatus)
         /// How late the agent's own timers ran, and how far the wall clock moved against `CLOCK_BOOTTIME`.
@@ -41,7 +41,7 @@ extension AgentMachine {
         case extend(ApplicationID, until: Instant)
         /// Send when all earlier effects for that application are done.
         case sendAfterFence(ApplicationID, AgentMessage, to: ControllerID?)
-        case carryOut(HookOrder)
+        case carryOut(HookRequest)
         case stopHook(HookKey)
     }
 
@@ -68,7 +68,7 @@ package struct AgentSettings: Sendable {
     package var id: AgentID
     package var region: RegionID
     package var fences: [FenceDescription]
-    package var recollection: GuardianRecollection
+    package var recollection: SavedLeaseState
     /// How often closed fences are closed again; one that is not named is not.
     package var closingsAgain: [ApplicationID: Duration]
 
@@ -76,7 +76,7 @@ package struct AgentSettings: Sendable {
         id: AgentID,
         region: RegionID,
         fences: [FenceDescription],
-        recollection: GuardianRecollection,
+        recollection: SavedLeaseState,
         closingsAgain: [ApplicationID: Duration] = [:]
     ) {
         self.id = id

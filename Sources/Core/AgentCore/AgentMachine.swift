@@ -3,7 +3,7 @@ import Domain
 /// Everything one agent decides: when to check and to report, when writes are possible, and which orders are stale.
 package struct AgentMachine: Sendable {
     package let settings: AgentSettings
-    package private(set) var guardians: SortedDictionary<ApplicationID, Guardian> = [:]
+    package private(set) var guardians: SortedDictionary<ApplicationID, LeaseHolder> = [:]
     /// The highest epoch and term seen for each application: an order from a lower one is refused (rule S3).
     private var seen: [ApplicationID: HighestSeen]
     /// When each closed fence is to be closed again.
@@ -18,7 +18,7 @@ package struct AgentMachine: Sendable {
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
     /// The controller that ordered each hook: it gets the result.
-    private var hookOwners: [HookKey: (controller: ControllerID, order: HookOrder)] = [:]
+    private var hookOwners: [HookKey: (controller: ControllerID, order: HookRequest)] = [:]
     private var promotions: [ApplicationID: Set<HookName>] = [:]
 
     package init(_ settings: AgentSettings) {
@@ -40,7 +40,7 @@ package struct AgentMachine: Sendable {
         inheriting lease: InheritedLease? = nil
     ) {
         let application = fence.application
-        guardians[application] = Guardian(
+        guardians[application] = LeaseHolder(
             application: application,
             region: settings.region,
             fenceBound: fence.bound,
@@ -276,12 +276,12 @@ package struct AgentMachine: Sendable {
     }
 
     /// Why an order is not carried out, or no longer (rule S3); `nil` if it is.
-    package func refusal(of order: HookOrder) -> Refusal? {
+    package func refusal(of order: HookRequest) -> Refusal? {
         order.refusal(by: seen[order.application] ?? HighestSeen(application: order.application))
     }
 
     /// Of a new epoch the leader's first order may tell before any answer does.
-    private mutating func handle(_ order: HookOrder, from controller: ControllerID, at now: Instant) -> [Effect] {
+    private mutating func handle(_ order: HookRequest, from controller: ControllerID, at now: Instant) -> [Effect] {
         var known = seen[order.application] ?? HighestSeen(application: order.application)
         if let refusal = refusal(of: order) {
             return [.send(.hookStatus(HookStatus(key: order.key, state: .refused(refusal))), to: controller)]
@@ -310,7 +310,7 @@ package struct AgentMachine: Sendable {
 
     private mutating func inform(
         guardianOf application: ApplicationID,
-        _ event: Guardian.Event,
+        _ event: LeaseHolder.Event,
         at now: Instant
     ) -> [Effect] {
         let informed = guardians.change(application) { guardian in
@@ -331,7 +331,7 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    private mutating func carryOut(_ orders: [Guardian.Effect], of application: ApplicationID) -> [Effect] {
+    private mutating func carryOut(_ orders: [LeaseHolder.Effect], of application: ApplicationID) -> [Effect] {
         orders.compactMap { order in
             switch order {
             case .remember(let epoch): return remember(epoch, of: application)
@@ -385,7 +385,7 @@ package struct AgentMachine: Sendable {
     }
 }
 
-extension HookOrder {
+extension HookRequest {
     /// Why an order is stale; `nil` if it is not.
     fileprivate func refusal(by known: HighestSeen) -> Refusal? {
         if term < known.term, !isPlanted(.staleTermsAreObeyed) {
@@ -407,7 +407,7 @@ struct FenceWatch: Sendable {
     init(every: Duration) { self.every = every }
 
     /// Only a fence that is known to be closed is closed again: one that is being closed is never closed twice.
-    mutating func follow(_ fenceState: Guardian.FenceState?, from before: Guardian.FenceState?, at now: Instant) {
+    mutating func follow(_ fenceState: LeaseHolder.FenceState?, from before: LeaseHolder.FenceState?, at now: Instant) {
         guard case .fenced = fenceState else {
             due = nil
             return

@@ -54,7 +54,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     /// Runs a scenario that moves nothing, or only shows what it would do.
     case run(ScenarioID, application: ApplicationID, reason: String, dryRun: Bool)
     case answer(QuestionID, isApproved: Bool, reason: String)
-    case move(MoveOrder)
+    case move(MoveRequest)
     case freeze(application: ApplicationID?, reason: String, duration: Duration?)
     case unfreeze(application: ApplicationID?, reason: String)
     case drain(agent: AgentID, reason: String)
@@ -278,7 +278,7 @@ package enum ControllerChange: Hashable, Codable, Sendable {
 }
 
 /// An order to move an application to another region.
-package struct MoveOrder: Hashable, Codable, Sendable {
+package struct MoveRequest: Hashable, Codable, Sendable {
     package enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
         case failover
         case switchover
@@ -315,7 +315,7 @@ package struct MoveOrder: Hashable, Codable, Sendable {
     fileprivate var names: [CommandName?] { [.application(application), target.map { .region($0, of: application) }] }
 
     package func cause(by name: OperatorName, for drill: DrillID? = nil) -> FailoverCause {
-        let order = OperatorOrder(
+        let order = Attribution(
             by: name,
             reason: reason,
             drill: drill,

@@ -27,7 +27,7 @@ package enum GatewayEvent: Hashable, Sendable {
     /// The end of a connection that was announced as connected. A replaced agent's comes before its successor's `connected`.
     case disconnected(ConnectionID, PeerIdentity, reason: String)
     /// A peer has shown a certificate that people have to see to, whether it was let in or not. Said again each minute at the most.
-    case certificateShown(PeerIdentity, CertificateTrouble)
+    case certificateShown(PeerIdentity, CertificateFault)
 }
 
 /// One connection, for as long as this process lives; never used again.

@@ -43,16 +43,16 @@ package protocol HookRunner: Sendable {
     /// Runs the order's hook, or inspects what became of it, and reports its output as it comes.
     ///
     /// The same key never runs a command twice: a repeated order gets the status of the first.
-    func carryOut(_ order: HookOrder, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus
+    func carryOut(_ order: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus
 
     /// Ends the hook's processes. The answer to the order reports that.
     func stop(_ key: HookKey) async
 }
 
 /// The state that an agent must keep on its host.
-package protocol GuardianMemory: Sendable {
+package protocol LeaseStateStore: Sendable {
     /// The stored state, at start.
-    func recall() async throws(PortError) -> GuardianRecollection
+    func recall() async throws(PortError) -> SavedLeaseState
 
     /// Remembers across reboots, before it returns: the highest epoch and term ever seen.
     func remember(_ seen: HighestSeen) async throws(PortError)
@@ -82,9 +82,9 @@ package enum ControllerLinkEvent: Sendable {
 package struct AgentStatus: Hashable, Sendable {
     package var agent: AgentID
     package var region: RegionID
-    package var guardians: [GuardianStatus]
+    package var guardians: [LeaseHolderStatus]
 
-    package init(agent: AgentID, region: RegionID, guardians: [GuardianStatus]) {
+    package init(agent: AgentID, region: RegionID, guardians: [LeaseHolderStatus]) {
         self.agent = agent
         self.region = region
         self.guardians = guardians
@@ -92,7 +92,7 @@ package struct AgentStatus: Hashable, Sendable {
 }
 
 /// One application's guardian.
-package struct GuardianStatus: Hashable, Sendable {
+package struct LeaseHolderStatus: Hashable, Sendable {
     package var application: ApplicationID
     /// The highest epoch it has ever seen.
     package var epoch: Epoch

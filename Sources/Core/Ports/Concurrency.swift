@@ -2,7 +2,7 @@ import Glibc
 import Synchronization
 
 /// Blocking work on a thread of its own, so that it holds up no other task.
-package enum OwnThread {
+package enum DedicatedThread {
     /// Does the work and returns its result. Cancelling the task changes nothing. While the host has no free threads, it waits for one.
     ///
     /// - Throws: what the work throws.

@@ -89,7 +89,7 @@ package protocol CoordinationStore: Sendable {
     func publish(_ publication: Publication, by process: ControllerProcess) async throws(PortError)
 
     /// The board, whenever it changed; the present one first. Only the newest is kept for a slow reader.
-    func boards() -> AsyncStream<Board>
+    func boards() -> AsyncStream<CoordinationSnapshot>
 
     /// Records after a position, in order, at most `limit`.
     func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord]
@@ -118,44 +118,44 @@ package struct StoreUpkeep: Hashable, Sendable {
 /// The result of a controller's registration.
 package struct Registration: Hashable, Sendable {
     package var process: ControllerProcess
-    package var board: Board
+    package var snapshot: CoordinationSnapshot
     /// The longest lease terms ever stored: what unknown guardians may have been granted.
     package var longestTerms: LeaseTerms
 
-    package init(process: ControllerProcess, board: Board, longestTerms: LeaseTerms) {
+    package init(process: ControllerProcess, snapshot: CoordinationSnapshot, longestTerms: LeaseTerms) {
         self.process = process
-        self.board = board
+        self.snapshot = snapshot
         self.longestTerms = longestTerms
     }
 
     /// The last grants that earlier processes of this controller left to guardians.
-    package var handOver: HandOver { board.handOvers[process.controller] ?? HandOver() }
+    package var handOver: HandOver { snapshot.handOvers[process.controller] ?? HandOver() }
 }
 
 /// Hands the newest board to everybody who watches it: what every store's ``CoordinationStore/boards()`` returns.
-package final class BoardFeed: Sendable {
+package final class SnapshotFeed: Sendable {
     private struct State {
-        var board: Board
+        var snapshot: CoordinationSnapshot
         /// In the order in which they came, so that equal runs wake them in equal order. A cancelled one is found at its next
         /// message: the runtime cancels tasks under a lock that waking them takes too, so nothing may wait for this state there.
-        var watchers: [AsyncStream<Board>.Continuation] = []
+        var watchers: [AsyncStream<CoordinationSnapshot>.Continuation] = []
         var isOver = false
     }
 
     private let state: Mutex<State>
 
-    package init(_ board: Board) { state = Mutex(State(board: board)) }
+    package init(_ snapshot: CoordinationSnapshot) { state = Mutex(State(snapshot: snapshot)) }
 
     /// The newest board.
-    package var board: Board { state.withLock { $0.board } }
+    package var snapshot: CoordinationSnapshot { state.withLock { $0.snapshot } }
 
     /// Tells everybody of a board, if it differs from the last one.
-    package func tell(_ board: Board) {
+    package func tell(_ snapshot: CoordinationSnapshot) {
         state.withLock { state in
-            guard state.board != board else { return }
-            state.board = board
+            guard state.snapshot != snapshot else { return }
+            state.snapshot = snapshot
             state.watchers.removeAll { watcher in
-                if case .terminated = watcher.yield(board) { true } else { false }
+                if case .terminated = watcher.yield(snapshot) { true } else { false }
             }
         }
     }
@@ -170,10 +170,13 @@ package final class BoardFeed: Sendable {
     }
 
     /// The present board and then every change. Only the newest is kept for a slow reader.
-    package func boards() -> AsyncStream<Board> {
-        let (stream, watcher) = AsyncStream.makeStream(of: Board.self, bufferingPolicy: .bufferingNewest(1))
+    package func boards() -> AsyncStream<CoordinationSnapshot> {
+        let (stream, watcher) = AsyncStream.makeStream(
+            of: CoordinationSnapshot.self,
+            bufferingPolicy: .bufferingNewest(1)
+        )
         state.withLock { state in
-            watcher.yield(state.board)
+            watcher.yield(state.snapshot)
             guard !state.isOver else { return watcher.finish() }
             state.watchers.append(watcher)
         }

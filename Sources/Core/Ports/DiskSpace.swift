@@ -23,16 +23,16 @@ package struct DiskSpace: Hashable, Sendable {
     }
 }
 
-extension Supply {
+extension HostResource {
     /// The disks of these directories, each once.
     ///
     /// - Parameter directories: with what stops when their disk is full; the first of a disk gives it its name.
     /// - Returns: those that can be read.
-    package static func disks(of directories: [(path: String, use: String)]) -> [Supply] {
+    package static func disks(of directories: [(path: String, use: String)]) -> [HostResource] {
         var seen: Set<UInt64> = []
         return directories.compactMap { directory in
             guard let space = DiskSpace(at: directory.path), seen.insert(space.device).inserted else { return nil }
-            return Supply(
+            return HostResource(
                 subject: "the disk of \(directory.path)",
                 percentLeft: space.percentLeft,
                 // A tenth of a large disk lasts for weeks.

@@ -38,7 +38,7 @@ package protocol LinkMaker: Sendable {
 }
 
 /// Serves people who open such a link.
-package protocol LinkDesk: Sendable {
+package protocol LinkHandler: Sendable {
     /// What to show; `nil` for an incident that is not known, or not yet.
     func linkedIncident(_ id: IncidentID, on channel: ChannelID) async -> LinkedIncident?
     /// How it stands now, as a page would say it: the title, and the lines below. Nothing for an incident that is over.

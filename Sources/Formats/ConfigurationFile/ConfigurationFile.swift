@@ -54,7 +54,7 @@ package enum ConfigurationFile {
     /// What stands in a file; an empty one has nothing.
     private static func tree(of path: String) throws(PortError) -> Tree {
         let text = try text(of: path)
-        do throws(SyntaxMistake) {
+        do throws(YAMLSyntaxError) {
             // As earlier versions did.
             return try Tree(yaml: text, ignoresTags: true) ?? Tree(content: .scalar("", isQuoted: false), place: .start)
         } catch {

@@ -19,7 +19,7 @@ package struct RestoredJournal: Sendable {
     /// - Throws: ``PortError/Code/damaged`` for a file that cannot be trusted, `.rejected` for one that is not a backup.
     package init(backup path: String) throws(PortError) {
         self.path = path
-        var state = CoordinationState(board: Board())
+        var state = CoordinationState(snapshot: CoordinationSnapshot())
         let (header, end) = try BackupFile.read(path) { entry throws(PortError) in
             do { state.replay(try JournalCodec.decode(entry)) } catch { throw PortError(.damaged, "\(path): \(error)") }
         }
@@ -34,7 +34,7 @@ package struct RestoredJournal: Sendable {
 
     /// The members at the time of the backup; during a change, the old ones.
     package var controllers: [ControllerID] {
-        let set = state.board.controllerSet
+        let set = state.snapshot.controllerSet
         return set.outgoing ?? set.members
     }
 
@@ -47,7 +47,7 @@ package struct RestoredJournal: Sendable {
         do {
             let record = try state.restore(restoration, at: time, on: controller)
             try end(with: try JournalCodec.encode(record))
-        } catch let refusal as BoardRefusal {
+        } catch let refusal as StoreRefusal {
             throw PortError(.rejected, "\(path): \(refusal.message)")
         } catch {
             throw PortError(.rejected, "\(error)")

@@ -168,7 +168,7 @@ extension FindingCode {
     package static let badValue: FindingCode = "bad-value"
     package static let notSupported: FindingCode = "not-supported"
 
-    init(_ mistake: SyntaxMistake.Kind) {
+    init(_ mistake: YAMLSyntaxError.Kind) {
         self =
             switch mistake {
             case .syntax: .yamlSyntax

@@ -28,7 +28,7 @@ final class EventStream {
     /// Whether the end of the text has been read.
     var isAtEnd: Bool { parser.pointee.state == YAML_PARSE_END_STATE }
 
-    func next() throws(SyntaxMistake) -> YAMLEvent {
+    func next() throws(YAMLSyntaxError) -> YAMLEvent {
         var event = yaml_event_t()
         guard yaml_parser_parse(parser, &event) == 1 else { throw mistake() }
         defer { yaml_event_delete(&event) }
@@ -36,18 +36,18 @@ final class EventStream {
     }
 
     /// What is wrong with the text at that place, though libyaml does not say it.
-    func mistake(_ problem: String, at place: TextPlace) -> SyntaxMistake {
-        SyntaxMistake(ParserComplaint(problem: problem, place: place), in: text)
+    func mistake(_ problem: String, at place: TextPlace) -> YAMLSyntaxError {
+        YAMLSyntaxError(ParserProblem(problem: problem, place: place), in: text)
     }
 
-    private func mistake() -> SyntaxMistake {
+    private func mistake() -> YAMLSyntaxError {
         let parser = parser.pointee
         let problem = parser.problem.map { String(cString: $0) } ?? "out of memory"
         // Of a character that YAML does not allow, libyaml gives the offset alone.
         let place =
             parser.error == YAML_READER_ERROR ? place(ofByte: parser.problem_offset) : TextPlace(parser.problem_mark)
         let context = parser.context.map { (text: String(cString: $0), place: TextPlace(parser.context_mark)) }
-        return SyntaxMistake(ParserComplaint(problem: problem, place: place, context: context), in: text)
+        return YAMLSyntaxError(ParserProblem(problem: problem, place: place, context: context), in: text)
     }
 
     private func place(ofByte offset: Int) -> TextPlace {

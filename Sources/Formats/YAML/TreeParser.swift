@@ -21,9 +21,9 @@ struct TreeParser {
     private init(_ events: EventStream, ignoresTags: Bool) { (self.events, self.ignoresTags) = (events, ignoresTags) }
 
     /// The only document of a text; `nil` if there is none.
-    static func tree(of text: String, ignoresTags: Bool) throws(SyntaxMistake) -> Tree? {
+    static func tree(of text: String, ignoresTags: Bool) throws(YAMLSyntaxError) -> Tree? {
         guard text.utf8.count <= TreeBounds.mostBytes else {
-            throw SyntaxMistake(.tooLarge, at: .start, "the text is larger than 1 MiB; shorten it")
+            throw YAMLSyntaxError(.tooLarge, at: .start, "the text is larger than 1 MiB; shorten it")
         }
         var parser = TreeParser(EventStream(SurrogatePairs.joined(in: text)), ignoresTags: ignoresTags)
         // The beginning of the text, and of its document.
@@ -33,12 +33,12 @@ struct TreeParser {
         _ = try parser.events.next()
         let end = try parser.events.next()
         guard case .end = end.kind else {
-            throw SyntaxMistake(.syntax, at: end.place, "not YAML: a second document begins here; remove it")
+            throw YAMLSyntaxError(.syntax, at: end.place, "not YAML: a second document begins here; remove it")
         }
         return tree
     }
 
-    private mutating func tree(of event: YAMLEvent, depth: Int) throws(SyntaxMistake) -> Tree {
+    private mutating func tree(of event: YAMLEvent, depth: Int) throws(YAMLSyntaxError) -> Tree {
         try count(1, bytes: 0, height: 1, at: depth, event.place)
         let (partsBefore, bytesBefore) = (parts, bytes)
         let content: Tree.Content
@@ -50,7 +50,7 @@ struct TreeParser {
         case .listStart: content = .list(try items(depth: depth + 1))
         case .tableStart: content = .table(try entries(depth: depth + 1))
         case .alias(let name): return try tree(named: name, depth: depth, at: event.place)
-        case .end, .other: throw SyntaxMistake(.syntax, at: event.place, "not YAML: a value is missing")
+        case .end, .other: throw YAMLSyntaxError(.syntax, at: event.place, "not YAML: a value is missing")
         }
         try refuseTag(of: event)
         let tree = Tree(content: content, place: event.place)
@@ -65,7 +65,7 @@ struct TreeParser {
         return tree
     }
 
-    private mutating func items(depth: Int) throws(SyntaxMistake) -> [Tree] {
+    private mutating func items(depth: Int) throws(YAMLSyntaxError) -> [Tree] {
         var (items, deepest) = ([Tree](), 0)
         while true {
             let event = try events.next()
@@ -77,7 +77,7 @@ struct TreeParser {
         return items
     }
 
-    private mutating func entries(depth: Int) throws(SyntaxMistake) -> [Tree.Entry] {
+    private mutating func entries(depth: Int) throws(YAMLSyntaxError) -> [Tree.Entry] {
         var (entries, deepest) = ([Tree.Entry](), 0)
         while true {
             let event = try events.next()
@@ -87,26 +87,26 @@ struct TreeParser {
             deepest = max(deepest, height)
             entries.append(Tree.Entry(key: key, keyPlace: event.place, value: value))
         }
-        if let repetition = SyntaxMistake(repeatedKeysIn: entries) { throw repetition }
+        if let repetition = YAMLSyntaxError(repeatedKeysIn: entries) { throw repetition }
         height = deepest + 1
         return entries
     }
 
-    private mutating func key(of event: YAMLEvent, depth: Int) throws(SyntaxMistake) -> String {
+    private mutating func key(of event: YAMLEvent, depth: Int) throws(YAMLSyntaxError) -> String {
         let key = try tree(of: event, depth: depth)
         // Only values count.
         parts -= 1
         guard let name = key.text else {
             let advice = "put quotes around a value that begins with {{"
-            throw SyntaxMistake(.syntax, at: event.place, "a key must be a single word; \(advice)")
+            throw YAMLSyntaxError(.syntax, at: event.place, "a key must be a single word; \(advice)")
         }
         guard name != "<<" else {
-            throw SyntaxMistake(.syntax, at: event.place, "<< is not supported; write the keys out")
+            throw YAMLSyntaxError(.syntax, at: event.place, "<< is not supported; write the keys out")
         }
         return name
     }
 
-    private mutating func tree(named name: String, depth: Int, at place: TextPlace) throws(SyntaxMistake) -> Tree {
+    private mutating func tree(named name: String, depth: Int, at place: TextPlace) throws(YAMLSyntaxError) -> Tree {
         guard let target = anchored[name] else { throw events.mistake("found undefined alias", at: place) }
         try count(target.parts, bytes: target.bytes, height: target.height, at: depth, place)
         height = target.height
@@ -119,24 +119,24 @@ struct TreeParser {
         height: Int,
         at depth: Int,
         _ place: TextPlace
-    ) throws(SyntaxMistake) {
+    ) throws(YAMLSyntaxError) {
         parts += more
         bytes += moreBytes
         guard depth + height <= TreeBounds.deepest, parts <= TreeBounds.mostParts, bytes <= TreeBounds.mostTextBytes
         else {
-            throw SyntaxMistake(.tooLarge, at: place, "too deep or, with its aliases, too large; flatten it")
+            throw YAMLSyntaxError(.tooLarge, at: place, "too deep or, with its aliases, too large; flatten it")
         }
     }
 
-    private func refuseTag(of event: YAMLEvent) throws(SyntaxMistake) {
+    private func refuseTag(of event: YAMLEvent) throws(YAMLSyntaxError) {
         guard !ignoresTags, let tag = event.tag, tag != "!", !tag.hasPrefix("tag:yaml.org,2002:") else { return }
-        throw SyntaxMistake(.syntax, at: event.place, "unknown tag \(tag); remove it")
+        throw YAMLSyntaxError(.syntax, at: event.place, "unknown tag \(tag); remove it")
     }
 }
 
 extension Tree {
     /// The only document of a text; `nil` if there is none. Tags such as `!x` mean nothing to us, and are refused unless they are ignored.
-    package init?(yaml text: String, ignoresTags: Bool = false) throws(SyntaxMistake) {
+    package init?(yaml text: String, ignoresTags: Bool = false) throws(YAMLSyntaxError) {
         guard let tree = try TreeParser.tree(of: text, ignoresTags: ignoresTags) else { return nil }
         self = tree
     }

@@ -26,14 +26,14 @@ package actor Agent {
 
     private enum Work: Sendable {
         case check(AgentMachine.CheckKey, AssignedCheck)
-        case hook(HookOrder)
+        case hook(HookRequest)
     }
 
     /// The recollection is what the memory held at the start, with the number of this process.
     package init(
         id: AgentID,
         region: RegionID,
-        recollection: GuardianRecollection,
+        recollection: SavedLeaseState,
         ports: AgentPorts,
         logger: Logger
     ) {
@@ -110,7 +110,7 @@ package actor Agent {
         AgentStatus(
             agent: machine.settings.id,
             region: machine.settings.region,
-            guardians: machine.guardians.values.map { GuardianStatus($0, at: now) }
+            guardians: machine.guardians.values.map { LeaseHolderStatus($0, at: now) }
         )
     }
 
@@ -396,7 +396,7 @@ package actor Agent {
     }
 
     /// The highest term and epoch that an order has shown are on disk before the order runs.
-    private func start(_ hook: HookOrder, writes: inout PendingWrites) async {
+    private func start(_ hook: HookRequest, writes: inout PendingWrites) async {
         guard await writes.areDone() else {
             let refusal = Refusal(.unavailable, "this agent cannot write its state to disk")
             return handle(.hookEnded(HookStatus(key: hook.key, state: .refused(refusal))))
@@ -407,8 +407,8 @@ package actor Agent {
     private static var betweenComplaints: Duration { .seconds(10) }
 }
 
-extension GuardianStatus {
-    fileprivate init(_ guardian: Guardian, at now: Instant) {
+extension LeaseHolderStatus {
+    fileprivate init(_ guardian: LeaseHolder, at now: Instant) {
         let leaseEnd = guardian.leaseEnd(at: now)
         self.init(
             application: guardian.application,

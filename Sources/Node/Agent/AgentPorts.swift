@@ -8,7 +8,7 @@ package struct AgentPorts: Sendable {
     package var checks: any CheckRunner
     package var fences: [any Fence]
     package var hooks: any HookRunner
-    package var memory: any GuardianMemory
+    package var memory: any LeaseStateStore
     package var status: any StatusBoard
     package var supervisor: any ServiceManager
     /// For each application, the hooks of promotions that need no port of its fence.
@@ -22,7 +22,7 @@ package struct AgentPorts: Sendable {
         checks: any CheckRunner,
         fences: [any Fence],
         hooks: any HookRunner,
-        memory: any GuardianMemory,
+        memory: any LeaseStateStore,
         status: any StatusBoard,
         supervisor: any ServiceManager,
         promotions: [ApplicationID: Set<HookName>] = [:],

@@ -4,14 +4,14 @@ import Ports
 
 /// What must be on disk before the next step may happen. A write that fails is tried again.
 struct PendingWrites: Sendable {
-    private let memory: any GuardianMemory
+    private let memory: any LeaseStateStore
     private var seen: [ApplicationID: HighestSeen] = [:]
     private var pendingLeases: [ApplicationID: InheritedLease?] = [:]
 
     /// Why the last write that failed did.
     private(set) var failure = ""
 
-    init(memory: any GuardianMemory) { self.memory = memory }
+    init(memory: any LeaseStateStore) { self.memory = memory }
 
     mutating func add(_ order: AgentMachine.Effect) async {
         switch order {

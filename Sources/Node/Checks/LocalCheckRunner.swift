@@ -12,8 +12,8 @@ package struct LocalCheckRunner: CheckRunner {
     private let probe: any WebProbe
     private let dialer: Dialer
     private let hooks: [HookName: HookDefinition]
-    let databases: DatabaseLooks
-    let backups: BackupLooks
+    let databases: ReplicationSampler
+    let backups: BackupInspector
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     let serials = KnownSerials()
@@ -37,9 +37,9 @@ package struct LocalCheckRunner: CheckRunner {
         environment: [String: String] = [:],
         dialer: Dialer = Dialer()
     ) {
-        self.databases = DatabaseLooks(databases, environment: environment)
+        self.databases = ReplicationSampler(databases, environment: environment)
         web = WebClient(dialer: dialer)
-        self.backups = BackupLooks(backups, over: web)
+        self.backups = BackupInspector(backups, over: web)
         self.services = services
         self.parameters = parameters
         self.hooks = hooks

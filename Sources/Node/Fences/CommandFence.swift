@@ -79,7 +79,7 @@ package actor CommandFence: Fence {
             report("The command that closes the fence failed", end.summary(with: lastWords))
         }
         if end != .exited(0) || !stragglers.isEmpty { await stopHard() }
-        while !stragglers.allSatisfy(\.isGone) { await OwnThread.pause(Self.pauseBetweenTries) }
+        while !stragglers.allSatisfy(\.isGone) { await DedicatedThread.pause(Self.pauseBetweenTries) }
         stragglers = []
     }
 
@@ -136,15 +136,15 @@ package actor CommandFence: Fence {
     /// Kills a command that would open the closing fence, and waits until it is gone or counted as a straggler.
     private func endLifting() async {
         lifting?.stop()
-        while lifting != nil { await OwnThread.pause(Self.pauseForKill) }
+        while lifting != nil { await DedicatedThread.pause(Self.pauseForKill) }
     }
 
     private func stopHard() async {
-        while await !tryHardStop() { await OwnThread.pause(Self.pauseBetweenTries) }
+        while await !tryHardStop() { await DedicatedThread.pause(Self.pauseBetweenTries) }
     }
 
     private func tryHardStop() async -> Bool {
-        let order = HardStopOrder(
+        let order = HardStopRequest(
             stop: hardStop,
             user: definition.user,
             environment: environment("hard-stop"),
@@ -187,7 +187,7 @@ enum HardStop: Hashable {
 }
 
 /// Carries out a hard stop once.
-struct HardStopOrder {
+struct HardStopRequest {
     let stop: HardStop
     let user: String?
     let environment: [String: String]
@@ -202,7 +202,7 @@ struct HardStopOrder {
             return end == .exited(0) ? .success(()) : .failure(HardStopFailure(end.summary(with: lastWords)))
         case .kill(let pidFile):
             let deadline = SystemTime().instant.advanced(by: limits.timeout)
-            return await OwnThread.run {
+            return await DedicatedThread.run {
                 do throws(PortError) { try HostView.enter() } catch {
                     // In a /tmp of its own the agent may find no file, and take that for "nothing runs".
                     _ = ProcessTree.kill(pidFile: pidFile, until: deadline)

@@ -73,7 +73,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
         in environment: [String: String]
     ) async throws(PortError) {
         guard kind == .command, let close else { return }
-        let defect = await OwnThread.run { () -> String? in
+        let defect = await DedicatedThread.run { () -> String? in
             // Where commands look for it too.
             guard (try? HostView.enter()) != nil else { return nil }
             return Command(close.words).defect(in: environment)

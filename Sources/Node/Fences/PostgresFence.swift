@@ -111,7 +111,7 @@ package actor PostgresFence: Fence {
     package func close() async {
         lastClosed = holder
         holder = Self.newHolder
-        while await !isClosed() { await OwnThread.pause(Self.pauseBetweenTries) }
+        while await !isClosed() { await DedicatedThread.pause(Self.pauseBetweenTries) }
         (lastDeadline, permitters, deliveredTo) = (nil, [], nil)
     }
 
@@ -149,7 +149,8 @@ package actor PostgresFence: Fence {
         }
         addressCheckedAt = clock.instant
         let (tables, holder, limit) = (tables, holder, limit)
-        guard let move = await OwnThread.run({ tables.followAddress(from: server, closing: holder, within: limit) })
+        guard
+            let move = await DedicatedThread.run({ tables.followAddress(from: server, closing: holder, within: limit) })
         else {
             return false
         }
@@ -178,7 +179,9 @@ package actor PostgresFence: Fence {
     func uncoveredWrites() async -> [String] {
         if let uncovered, clock.instant < uncovered.until { return uncovered.writes }
         let place = place
-        let sight = await OwnThread.run { () -> TableFenceSetup.Sight? in try? TableFenceSetup(at: try place()).look() }
+        let sight = await DedicatedThread.run { () -> TableFenceSetup.Sight? in
+            try? TableFenceSetup(at: try place()).look()
+        }
         let missing = lead == nil ? [] : ["the fence is not installed"]
         let writes = sight.map { $0.isInstalled ? $0.uncoveredWrites : missing } ?? uncovered?.writes ?? missing
         uncovered = (writes, clock.instant + .seconds(writes.isEmpty ? 30 : 2))
@@ -218,7 +221,7 @@ package actor PostgresFence: Fence {
     ) async -> Result<TableFence.Answer, PostgresFailure> {
         let (tables, limit) = (tables, limit)
         do throws(PostgresFailure) {
-            let answer = try await OwnThread.run { () throws(PostgresFailure) in try work(tables, limit) }
+            let answer = try await DedicatedThread.run { () throws(PostgresFailure) in try work(tables, limit) }
             reading = ClockReading(server: answer.clock, at: clock.instant, source: answer.server)
             note(nil)
             return .success(answer)

@@ -1,11 +1,12 @@
 import ConfigurationFile
 import Domain
+import Host
 
 /// A command that agent.yaml allows controllers to run (handbook, 4.3).
 package struct HookDefinition: Hashable, Sendable, Codable {
-    var command: ConfiguredCommand
+    package var command: ConfiguredCommand
     /// The user that it runs as; the agent's own if `nil`.
-    var user: String?
+    package var user: String?
     /// The longest time that it may take; an order can only shorten it.
     var timeout: ConfiguredDuration?
     /// Finds out the result of an interrupted run: exit code 0 means "it took effect", 1 "it did not", any other
@@ -19,14 +20,27 @@ package struct HookDefinition: Hashable, Sendable, Codable {
         case stopGrace = "stop_grace"
     }
 
-    var longestRun: Duration { timeout?.value ?? .seconds(60) }
+    package var longestRun: Duration { timeout?.value ?? .seconds(60) }
     var grace: Duration { stopGrace?.value ?? .seconds(5) }
+}
+
+extension HookDefinition {
+    package func finding(named name: HookName, in environment: [String: String]) -> SetupFinding {
+        defect(in: environment).map { .error("hooks.\(name): \($0)") }
+            ?? .ok("hooks.\(name): \(command.words.joined(separator: " "))")
+    }
+
+    /// Why it would fail if it were ordered now, as far as that is known; `nil` if nothing is wrong.
+    package func defect(in environment: [String: String]) -> String? {
+        [command, inspect].lazy.compactMap { $0.flatMap { Command($0.words, user: user).defect(in: environment) } }
+            .first
+    }
 }
 
 /// The environment of a hook's command: the contents of the order, each name with `HOLDFAST_` before it.
 package enum HookEnvironment {
     /// - Returns: the variables, or why the order's parameters cannot be variables.
-    static func variables(for order: HookOrder) -> Result<[String: String], Refusal> {
+    static func variables(for order: HookRequest) -> Result<[String: String], Refusal> {
         let variables = [
             "HOLDFAST_APPLICATION": "\(order.application)", "HOLDFAST_ATTEMPT": "\(order.key.attempt)",
             "HOLDFAST_EPOCH": "\(order.epoch)", "HOLDFAST_EXECUTION": "\(order.key.execution)",

@@ -36,7 +36,7 @@ package actor LocalHookRunner: HookRunner {
         ledger directory: String,
         log: Logger
     ) async throws(PortError) {
-        let (ledger, entries) = try await OwnThread.run { () throws(PortError) in
+        let (ledger, entries) = try await DedicatedThread.run { () throws(PortError) in
             let ledger = try HookLedger(directory: directory)
             return (ledger, ledger.entries())
         }
@@ -49,7 +49,7 @@ package actor LocalHookRunner: HookRunner {
     /// Goes by other definitions from now on. Runs that have begun go on as they began.
     package nonisolated func adopt(_ newer: [HookName: HookDefinition]) { definitions.withLock { $0 = newer } }
 
-    package func carryOut(_ order: HookOrder, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
+    package func carryOut(_ order: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
         let state = await state(after: order, output: output)
         let printed = active[order.key]?.scanner?.printed ?? entries[order.key]?.printed
         return HookStatus(key: order.key, state: state, printed: printed ?? [])
@@ -66,11 +66,11 @@ package actor LocalHookRunner: HookRunner {
             return
         }
         let grace = definitions.withLock { $0.values.map(\.grace).max() } ?? .zero
-        await OwnThread.run { process.end(after: grace) }
+        await DedicatedThread.run { process.end(after: grace) }
     }
 
     private func state(
-        after order: HookOrder,
+        after order: HookRequest,
         output: @escaping @Sendable (HookOutput) -> Void
     ) async -> HookStatus.State {
         let isForgotten = entries[order.key] == nil && !order.isRemembered(in: book.id)
@@ -211,7 +211,7 @@ package actor LocalHookRunner: HookRunner {
     }
 
     private func store(_ entry: HookLedgerEntry) async -> PortError? {
-        await OwnThread.run { [book] in
+        await DedicatedThread.run { [book] in
             do throws(PortError) {
                 try book.store(entry)
                 return nil
@@ -227,7 +227,7 @@ package actor LocalHookRunner: HookRunner {
         let ended = entries.values.filter { $0.end != nil && active[$0.key] == nil }
         let oldest = ended.sorted { $0.startedAt < $1.startedAt }.prefix(Self.prunedAtOnce).map(\.key)
         for key in oldest { entries[key] = nil }
-        await OwnThread.run { [book] in
+        await DedicatedThread.run { [book] in
             for key in oldest { book.remove(key) }
         }
     }

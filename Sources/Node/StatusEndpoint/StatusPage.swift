@@ -10,7 +10,7 @@ struct StatusPage {
     var status: AgentStatus?
     /// When the status was set; `nil` before the first time.
     var shownAt: Instant?
-    var supplies: [Supply] = []
+    var supplies: [HostResource] = []
     var certificateEnd: Timestamp?
 
     func answer(to target: String, at now: Instant) -> Answer {
@@ -82,7 +82,7 @@ struct StatusPage {
     private static let oldestHealthy = Duration.seconds(5)
 }
 
-extension GuardianStatus {
+extension LeaseHolderStatus {
     func isActive(at now: Instant) -> Bool { activeUntil.map { now < $0 } ?? false }
 
     /// `nil` without a live lease.

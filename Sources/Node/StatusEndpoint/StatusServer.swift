@@ -23,12 +23,14 @@ package final class StatusServer: StatusBoard {
         page.withLock { ($0.status, $0.shownAt) = (status, now) }
     }
 
-    package func show(_ supplies: [Supply]) { page.withLock { $0.supplies = supplies } }
+    package func show(_ supplies: [HostResource]) { page.withLock { $0.supplies = supplies } }
 
     /// What `/active` answers now; `nil` where this agent does not guard the application.
-    func isActive(_ application: ApplicationID) -> Bool? { guardian(of: application)?.isActive(at: clock.instant) }
+    package func isActive(_ application: ApplicationID) -> Bool? {
+        guardian(of: application)?.isActive(at: clock.instant)
+    }
 
-    func guardian(of application: ApplicationID) -> GuardianStatus? {
+    package func guardian(of application: ApplicationID) -> LeaseHolderStatus? {
         page.withLock { $0.status?.guardians.first { $0.application == application } }
     }
 

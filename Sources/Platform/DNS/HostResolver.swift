@@ -95,7 +95,7 @@ package final class HostResolver: Sendable {
         if isNew {
             let work = { @Sendable in self.finish(host, self.lookUp(host)) }
             // The threads of Swift's tasks may all be waiting for such an answer.
-            if !OwnThread.startAtOnce(work) { OwnThread.start(work) }
+            if !DedicatedThread.startAtOnce(work) { DedicatedThread.start(work) }
         }
         if isNew, !canWait {
             loop.scheduleTask(in: TimeAmount(Self.usualWait)) { self.findComplaint(about: host, since) }
@@ -140,7 +140,7 @@ package final class HostResolver: Sendable {
     /// Finds out why the look-up that began then takes long.
     private func findComplaint(about host: String, _ since: ContinuousClock.Instant) {
         guard names.withLock({ $0[host]?.askedSince == since }) else { return }
-        OwnThread.start { [self] in
+        DedicatedThread.start { [self] in
             let complaint = nameServers.complaint
             names.withLock { if $0[host]?.askedSince == since { $0[host]?.complaint = complaint } }
         }

@@ -9,13 +9,13 @@ extension Duration {
 }
 
 /// Nothing came in time.
-struct TookTooLong: Error {}
+struct TimedOut: Error {}
 
 extension EventLoopFuture where Value: Sendable {
-    /// The same result, or ``TookTooLong``.
+    /// The same result, or ``TimedOut``.
     func within(_ limit: Duration, on loop: any EventLoop) -> EventLoopFuture<Value> {
         let promise = loop.makePromise(of: Value.self)
-        let timer = loop.scheduleTask(in: .nanoseconds(max(limit, .zero).nanoseconds)) { promise.fail(TookTooLong()) }
+        let timer = loop.scheduleTask(in: .nanoseconds(max(limit, .zero).nanoseconds)) { promise.fail(TimedOut()) }
         whenComplete { result in
             timer.cancel()
             promise.completeWith(result)
@@ -27,7 +27,7 @@ extension EventLoopFuture where Value: Sendable {
 extension Error {
     /// One line for people.
     var reason: String {
-        if self is TookTooLong { return "no answer in time" }
+        if self is TimedOut { return "no answer in time" }
         if let error = self as? ChannelError, case .connectTimeout = error { return "no answer in time" }
         guard let error = self as? IOError else { return "\(self)" }
         return switch error.errnoCode {

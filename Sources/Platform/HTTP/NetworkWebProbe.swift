@@ -28,7 +28,7 @@ package final class NetworkWebProbe: WebProbe {
         if let file = request.credentialsFile {
             do {
                 headers = [
-                    ("authorization", Authorization.value(in: try await OwnThread.run { try PEMFile.read(file) }))
+                    ("authorization", Authorization.value(in: try await DedicatedThread.run { try PEMFile.read(file) }))
                 ]
             } catch {
                 return record.observation(.notRun, "\(error)")

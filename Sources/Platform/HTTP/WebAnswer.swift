@@ -36,7 +36,7 @@ package struct WebAnswer: Sendable {
     /// - Returns: the message for people.
     package func trouble(within limit: Duration) -> WebFailure? {
         guard let failure else { return nil }
-        guard failure is TookTooLong else { return WebFailure(failure, mayHaveArrived: mayHaveArrived) }
+        guard failure is TimedOut else { return WebFailure(failure, mayHaveArrived: mayHaveArrived) }
         let what = status.map { "status \($0), but no complete answer" } ?? "no answer"
         return WebFailure("\(what) within \(limit.text)", mayHaveArrived: mayHaveArrived)
     }

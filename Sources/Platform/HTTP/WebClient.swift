@@ -184,7 +184,7 @@ package final class WebClient: Sendable {
         case .context(let context): return context
         case .file(let file):
             // Reading files blocks, so it has a thread of its own.
-            return try await OwnThread.run { try self.trust.context(trustFile: file) }
+            return try await DedicatedThread.run { try self.trust.context(trustFile: file) }
         }
     }
 }

@@ -119,7 +119,7 @@ final class WebConnection: ChannelInboundHandler {
         timer?.cancel()
         guard let rest, failure == nil else { return }
         timer = loop.assumeIsolated().scheduleTask(in: .nanoseconds(max(rest, .zero).nanoseconds)) {
-            [unowned self] in end(with: TookTooLong())
+            [unowned self] in end(with: TimedOut())
         }
     }
 

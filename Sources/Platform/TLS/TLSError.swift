@@ -4,9 +4,9 @@ import Domain
 /// A certificate that was not accepted. Its key is not proven: anyone may show it.
 package struct RefusedCertificate: Hashable, Sendable {
     package let uris: [String]
-    package let trouble: CertificateTrouble
+    package let trouble: CertificateFault
 
-    package init(uris: [String], trouble: CertificateTrouble) {
+    package init(uris: [String], trouble: CertificateFault) {
         self.uris = uris
         self.trouble = trouble
     }

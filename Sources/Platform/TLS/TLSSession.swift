@@ -182,7 +182,7 @@ extension TLSSession {
     private func noteRefused(_ pointer: OpaquePointer?, _ error: Int32) {
         guard let pointer, let certificate = try? Certificate(pointer) else { return }
         let validity = certificate.validity
-        let trouble: CertificateTrouble? =
+        let trouble: CertificateFault? =
             switch error {
             case X509_V_ERR_CERT_HAS_EXPIRED: .expired(validity.notAfter)
             case X509_V_ERR_CERT_NOT_YET_VALID: .notValidBefore(validity.notBefore)

@@ -141,7 +141,7 @@ struct AgentCheck {
                 findings.append(await parameter.finding(named: name))
             }
             for (name, service) in try file.serviceDefinitions.sorted(by: { $0.key < $1.key }) {
-                let order = ServiceOrder(name, [:], environment: environment) { _ in }
+                let order = ServiceRequest(name, [:], environment: environment) { _ in }
                 findings.append(await service.finding(of: order))
             }
             return findings

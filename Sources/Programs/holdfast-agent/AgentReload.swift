@@ -30,14 +30,14 @@ actor AgentReload {
     private var present: AgentConfiguration
     private var hello: AgentHello
     private var fences: [any Fence]
-    private var equipment: Equipment
+    private var equipment: AgentCapabilities
     /// Of the agent's own hooks, and of the commands in its file.
     private var hookDefects: [HookName: String] = [:]
     private var commandDefects: [HookName: String] = [:]
     private var audits: [ApplicationID: FenceAudit]?
     private var findings: [ApplicationID: FenceAudit.Findings] = [:]
     private var databases: [DatabaseDescription] = []
-    private var supplyWatch = SupplyWatch()
+    private var supplyWatch = ResourceTracker()
     private var shortages: [Shortage] = []
     /// When hooks are looked at again.
     private var nextLook = ContinuousClock.now
@@ -50,7 +50,7 @@ actor AgentReload {
         in path: String,
         _ parts: Parts,
         fences: [any Fence],
-        equipment: Equipment,
+        equipment: AgentCapabilities,
         hello: AgentHello,
         _ logger: Logger
     ) {
@@ -83,7 +83,7 @@ actor AgentReload {
         }
         // An agent that starts by this file must find no mistake either.
         _ = try (file.controllerAddresses, file.statusAddress)
-        let equipment = try Equipment(file, in: path)
+        let equipment = try AgentCapabilities(file, in: path)
         var newer = file
         let waiting = newer.keepWhatARestartChanges(of: present)
         let supervision = await newer.supervision(watchdog: ServiceNotifier().watchdogInterval)
@@ -115,7 +115,7 @@ actor AgentReload {
     func keepFencesKnown() async throws {
         while true {
             // A person may just have saved the file of a hook, with an editor of Windows.
-            commandDefects = await OwnThread.run { [equipment] in equipment.defectsOfCommands }
+            commandDefects = await DedicatedThread.run { [equipment] in equipment.defectsOfCommands }
             try await Task.sleep(for: .seconds(5))
             introduce()
         }

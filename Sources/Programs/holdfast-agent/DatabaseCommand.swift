@@ -193,7 +193,7 @@ struct DatabaseWork: ParsableArguments {
     }
 
     /// The same, with the settings of the server from agent.yaml.
-    func runOnServer(_ prepare: (ServerOrder, [String: String]) throws -> Deed) async throws {
+    func runOnServer(_ prepare: (ServerOperation, [String: String]) throws -> Deed) async throws {
         try await run { definition, origin, directories, environment in
             try prepare(try order(definition, origin, directories, environment), environment)
         }
@@ -204,8 +204,8 @@ struct DatabaseWork: ParsableArguments {
         _ origin: HookOrigin?,
         _ directories: AgentDirectories,
         _ environment: [String: String]
-    ) throws -> ServerOrder {
-        let order = try ServerOrder(
+    ) throws -> ServerOperation {
+        let order = try ServerOperation(
             on: definition,
             named: database,
             for: origin,

@@ -151,7 +151,7 @@ struct ServiceWorkOptions: ParsableArguments {
         guard let definition = definitions[service] else {
             throw PortError(.rejected, "\(config) defines no service \(service)")
         }
-        let order = ServiceOrder(
+        let order = ServiceRequest(
             service,
             settings,
             environment: ProcessInfo.processInfo.environment,

@@ -37,10 +37,10 @@ struct WorkingAgent {
             supervision: await file.supervision(watchdog: ServiceNotifier().watchdogInterval),
             log: logger
         )
-        let memory = GuardianMemoryOnDisk(file.fencing.directories)
+        let memory = LeaseStateFiles(file.fencing.directories)
         let recollection = try await memory.recall()
         try file.fencing.keep()
-        let equipment = try Equipment(file, in: path)
+        let equipment = try AgentCapabilities(file, in: path)
         equipment.reportDefects(to: logger)
         if let defect = await HostView.defect() {
             logger.error("hooks do not reach the host", metadata: ["reason": "\(defect)"])

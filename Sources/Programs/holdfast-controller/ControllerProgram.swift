@@ -55,7 +55,7 @@ struct ControllerProgram: AsyncParsableCommand {
         logger.warn(of: tls)
         let supervisor = SystemdServiceManager()
         let store = try await ControllerStore.open(place, under: supervisor, logger: logger)
-        let shelf = file.backupDirectory.map { BackupShelf($0.path, cluster: place.cluster) }
+        let shelf = file.backupDirectory.map { BackupRotation($0.path, cluster: place.cluster) }
         let server = try await AgentServer.listen(
             AgentServer.Configuration(cluster: place.cluster, host: address.host, port: address.port),
             tls: tls,
@@ -95,7 +95,7 @@ struct ControllerProgram: AsyncParsableCommand {
             metrics.add(certificate: "controller", endingAt: tls.current.certificate?.notAfter)
             metrics.add(certificate: "authority", endingAt: tls.current.authorities.map(\.notAfter).max())
             metrics.add(certificate: "links", endingAt: pages?.tls?.current.certificate?.notAfter)
-            metrics.add(Supply.disks(of: [(place.dataDirectory.path, "this controller stops")]))
+            metrics.add(HostResource.disks(of: [(place.dataDirectory.path, "this controller stops")]))
         }
         try await untilStopped(
             run: { try await store.run(keeping: shelf, logger: logger) { try await controller.run() } },

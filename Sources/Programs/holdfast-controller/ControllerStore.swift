@@ -81,7 +81,7 @@ enum ControllerStore {
 
     /// Runs the store and its backups beside the controller, until one of them ends.
     func run(
-        keeping shelf: BackupShelf?,
+        keeping shelf: BackupRotation?,
         logger: Logger,
         beside body: @escaping @Sendable () async throws -> Void
     ) async throws {
@@ -97,11 +97,11 @@ enum ControllerStore {
         }
     }
 
-    private func keep(_ shelf: BackupShelf, _ logger: Logger) async throws {
+    private func keep(_ shelf: BackupRotation, _ logger: Logger) async throws {
         var shelf = shelf
         let time = SystemTime()
         while true {
-            try await time.sleep(until: time.now.instant + BackupShelf.period)
+            try await time.sleep(until: time.now.instant + BackupRotation.period)
             do throws(PortError) { try await shelf.renew(from: backups, at: time.wall) } catch {
                 logger.error("no backup was taken", metadata: ["reason": "\(error)"])
             }

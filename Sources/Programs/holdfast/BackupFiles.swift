@@ -16,12 +16,12 @@ struct BackupFiles: Backups {
         return BackupCheck(cluster: header.cluster, head: header.head)
     }
 
-    func restore(_ order: RestoreOrder) async throws(PortError) -> RestoreReport {
+    func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport {
         try await ControllerRestore(order).run()
     }
 
-    func breakGlass(_ order: BreakGlassOrder) async throws(PortError) -> RestoreReport {
-        try await BrokenGlass(order).run()
+    func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport {
+        try await BreakGlassRecovery(order).run()
     }
 }
 

@@ -8,11 +8,11 @@ import StoreSQLite
 
 /// Restores one controller from a backup: its data directory and, if it is the first one, etcd.
 struct ControllerRestore {
-    private let order: RestoreOrder
+    private let order: RestoreRequest
     private let file: ControllerFile
     private let directory: StoreDirectory
 
-    init(_ order: RestoreOrder) throws(PortError) {
+    init(_ order: RestoreRequest) throws(PortError) {
         self.order = order
         file = try ControllerFile.read(order.configuration)
         directory = StoreDirectory(file.dataDirectory.path)
@@ -44,10 +44,10 @@ struct ControllerRestore {
         return RestoreReport(
             place: directory.path,
             controller: file.id,
-            controllers: journal.state.board.controllerSet.members,
-            position: journal.state.board.position,
+            controllers: journal.state.snapshot.controllerSet.members,
+            position: journal.state.snapshot.position,
             aside: aside,
-            applications: journal.state.board.applications.keys.sorted()
+            applications: journal.state.snapshot.applications.keys.sorted()
         )
     }
 

@@ -14,22 +14,22 @@ package final class InMemoryCoordinationStore: CoordinationStore {
     }
 
     private let state: Mutex<State>
-    private let feed: BoardFeed
+    private let feed: SnapshotFeed
 
     /// A new store.
     ///
     /// - Parameter controllerSet: whose majority decides. Controllers outside of it can register, but neither lead nor vote.
     package init(controllerSet: ControllerSetDescription) {
-        let coordination = CoordinationState(board: Board(controllerSet: controllerSet))
+        let coordination = CoordinationState(snapshot: CoordinationSnapshot(controllerSet: controllerSet))
         state = Mutex(State(coordination: coordination))
-        feed = BoardFeed(coordination.board)
+        feed = SnapshotFeed(coordination.snapshot)
     }
 
     // MARK: - What a test looks at and turns
 
     package var journal: [JournalRecord] { state.withLock { $0.journal } }
 
-    package var board: Board { feed.board }
+    package var snapshot: CoordinationSnapshot { feed.snapshot }
 
     /// Makes the next operation of this kind fail. Several faults of one kind strike one operation each, in order.
     package func fail(next operation: StoreOperation, with fault: StoreFault) {
@@ -40,17 +40,17 @@ package final class InMemoryCoordinationStore: CoordinationStore {
     package func moveLeadership(to controller: ControllerID?) {
         state.withLock { state in
             state.candidate = controller
-            if state.coordination.board.leader != controller { state.coordination.endLeadership() }
-            feed.tell(state.coordination.board)
+            if state.coordination.snapshot.leader != controller { state.coordination.endLeadership() }
+            feed.tell(state.coordination.snapshot)
         }
     }
 
     /// The effect of a controller's silence: its leadership ends and its opinions vanish. Its vote stays.
     package func endSession(of controller: ControllerID) {
         state.withLock { state in
-            state.coordination.board.publications[controller] = nil
-            if state.coordination.board.leader == controller { state.coordination.endLeadership() }
-            feed.tell(state.coordination.board)
+            state.coordination.snapshot.publications[controller] = nil
+            if state.coordination.snapshot.leader == controller { state.coordination.endLeadership() }
+            feed.tell(state.coordination.snapshot)
         }
     }
 
@@ -60,18 +60,18 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         _ controller: ControllerID,
         at place: ControllerPlace
     ) async throws(PortError) -> Registration {
-        try perform(.register) { state throws(BoardRefusal) in
+        try perform(.register) { state throws(StoreRefusal) in
             let process = state.coordination.register(controller, at: place)
             return Registration(
                 process: process,
-                board: state.coordination.board,
+                snapshot: state.coordination.snapshot,
                 longestTerms: state.coordination.longestTerms
             )
         }
     }
 
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
-        try perform(.campaign) { state throws(BoardRefusal) in
+        try perform(.campaign) { state throws(StoreRefusal) in
             try state.coordination.requireCurrent(process)
             let mayWin = state.candidate == nil || state.candidate == process.controller
             return mayWin ? try state.coordination.campaign(process) : nil
@@ -79,7 +79,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
     }
 
     package func resign(_ process: ControllerProcess, term: Term) async throws(PortError) {
-        try perform(.resign) { state throws(BoardRefusal) in state.coordination.resign(process, term: term) }
+        try perform(.resign) { state throws(StoreRefusal) in state.coordination.resign(process, term: term) }
     }
 
     package func append(
@@ -87,7 +87,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         by process: ControllerProcess,
         term: Term
     ) async throws(PortError) -> [JournalRecord] {
-        try perform(.append) { state throws(BoardRefusal) in
+        try perform(.append) { state throws(StoreRefusal) in
             let records = try state.coordination.append(events, by: process, term: term)
             state.journal += records
             return records
@@ -95,7 +95,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
     }
 
     package func cast(_ vote: Vote) async throws(PortError) {
-        try perform(.cast) { state throws(BoardRefusal) in try state.coordination.cast(vote) }
+        try perform(.cast) { state throws(StoreRefusal) in try state.coordination.cast(vote) }
     }
 
     package func withdraw(
@@ -103,25 +103,25 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         application: ApplicationID,
         epoch: Epoch
     ) async throws(PortError) -> VoteSequence {
-        try perform(.withdraw) { state throws(BoardRefusal) in
+        try perform(.withdraw) { state throws(StoreRefusal) in
             try state.coordination.withdraw(process, application: application, epoch: epoch)
         }
     }
 
     package func raiseLeaseTerms(to terms: LeaseTerms) async throws(PortError) {
-        try perform(.raiseLeaseTerms) { state throws(BoardRefusal) in
+        try perform(.raiseLeaseTerms) { state throws(StoreRefusal) in
             state.coordination.raiseLeaseTerms(to: terms)
         }
     }
 
     package func leave(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        try perform(.leave) { state throws(BoardRefusal) in try state.coordination.leave(handOver, by: process) }
+        try perform(.leave) { state throws(StoreRefusal) in try state.coordination.leave(handOver, by: process) }
     }
 
     package func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
         async throws(PortError)
     {
-        try perform(.forget) { state throws(BoardRefusal) in
+        try perform(.forget) { state throws(StoreRefusal) in
             try state.coordination.forget(handOver, of: owner, by: process)
         }
     }
@@ -130,19 +130,19 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         by process: ControllerProcess,
         before version: ControllerSetVersion
     ) async throws(PortError) {
-        try perform(.recordOldGrantsEnded) { state throws(BoardRefusal) in
+        try perform(.recordOldGrantsEnded) { state throws(StoreRefusal) in
             try state.coordination.recordOldGrantsEnded(by: process, before: version)
         }
     }
 
     package func publish(_ publication: Publication, by process: ControllerProcess) async throws(PortError) {
-        try perform(.publish) { state throws(BoardRefusal) in try state.coordination.publish(publication, by: process) }
+        try perform(.publish) { state throws(StoreRefusal) in try state.coordination.publish(publication, by: process) }
     }
 
-    package func boards() -> AsyncStream<Board> { feed.boards() }
+    package func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
 
     package func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
-        try perform(.records) { state throws(BoardRefusal) in
+        try perform(.records) { state throws(StoreRefusal) in
             let start = min(UInt64(state.journal.count), position.rawValue)
             return Array(state.journal[Int(start)...].prefix(max(0, limit)))
         }
@@ -153,14 +153,14 @@ package final class InMemoryCoordinationStore: CoordinationStore {
     /// Runs one operation, with the fault that the test has put in its way. The rules change nothing when they refuse.
     private func perform<Answer: Sendable>(
         _ operation: StoreOperation,
-        _ body: (inout State) throws(BoardRefusal) -> Answer
+        _ body: (inout State) throws(StoreRefusal) -> Answer
     ) throws(PortError) -> Answer {
         let result: Result<Answer, PortError> = state.withLock { state in
             let fault = state.takeFault(of: operation)
             if let fault, fault != .outcomeUnknownAfterEffect { return .failure(fault.error(of: operation)) }
-            do throws(BoardRefusal) {
+            do throws(StoreRefusal) {
                 let answer = try body(&state)
-                feed.tell(state.coordination.board)
+                feed.tell(state.coordination.snapshot)
                 return fault.map { .failure($0.error(of: operation)) } ?? .success(answer)
             } catch {
                 return .failure(PortError(.conditionFailed, error.message))

@@ -107,13 +107,13 @@ struct NoBackups: Backups {
 
     func verify(_ path: String) throws(PortError) -> BackupCheck { throw PortError(.rejected, "there is no \(path)") }
 
-    func restore(_ order: RestoreOrder) async throws(PortError) -> RestoreReport {
+    func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport {
         throw PortError(.rejected, "there is no \(order.file)")
     }
 }
 
 extension NoBackups {
-    func breakGlass(_ order: BreakGlassOrder) async throws(PortError) -> RestoreReport {
+    func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport {
         throw PortError(.conditionFailed, "there is a quorum")
     }
 }

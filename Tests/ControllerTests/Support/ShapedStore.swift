@@ -33,7 +33,7 @@ final class ShapedStore: CoordinationStore {
         return position == 0 ? records : records.filter { $0.position != hidden }
     }
 
-    func boards() -> AsyncStream<Board> { isDeaf ? AsyncStream { _ in } : behind.boards() }
+    func boards() -> AsyncStream<CoordinationSnapshot> { isDeaf ? AsyncStream { _ in } : behind.boards() }
 
     func register(
         _ controller: ControllerID,

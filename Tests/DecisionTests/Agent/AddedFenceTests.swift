@@ -12,7 +12,7 @@ struct AddedFenceTests {
             id: "east-1",
             region: Sample.east,
             fences: [],
-            recollection: GuardianRecollection(
+            recollection: SavedLeaseState(
                 process: 1,
                 seen: [HighestSeen(application: Sample.application, epoch: 1)]
             )

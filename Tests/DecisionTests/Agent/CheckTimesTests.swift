@@ -20,7 +20,7 @@ struct CheckTimesTests {
 
     private func agent(_ check: AssignedCheck, id: AgentID = "east-1") -> AgentMachine {
         var machine = AgentMachine(
-            AgentSettings(id: id, region: "east", fences: [], recollection: GuardianRecollection(process: 1))
+            AgentSettings(id: id, region: "east", fences: [], recollection: SavedLeaseState(process: 1))
         )
         _ = machine.handle(.started, at: .at(0))
         let assignment = CheckAssignment(version: 1, reportEvery: .seconds(1), checks: [check])

@@ -13,7 +13,7 @@ struct ClosingAgainTests {
                 id: "east-1",
                 region: Sample.east,
                 fences: [FenceDescription(application: Sample.application, kind: "test", bound: .seconds(1))],
-                recollection: GuardianRecollection(process: 1),
+                recollection: SavedLeaseState(process: 1),
                 closingsAgain: [Sample.application: every]
             )
         )
@@ -28,7 +28,7 @@ struct ClosingAgainTests {
         }
     }
 
-    private func fenceState(_ machine: AgentMachine) -> Guardian.FenceState? {
+    private func fenceState(_ machine: AgentMachine) -> LeaseHolder.FenceState? {
         machine.guardians[Sample.application]?.fenceState
     }
 

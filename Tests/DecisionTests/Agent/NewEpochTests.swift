@@ -11,7 +11,7 @@ struct NewEpochTests {
                 id: "west-1",
                 region: "west",
                 fences: [fence],
-                recollection: GuardianRecollection(process: 1)
+                recollection: SavedLeaseState(process: 1)
             )
         )
         _ = machine.handle(.started, at: .at(0))
@@ -30,7 +30,7 @@ struct NewEpochTests {
     }
 
     private func order(epoch: Epoch, for application: ApplicationID) -> AgentMachine.Event {
-        let order = HookOrder(
+        let order = HookRequest(
             key: HookKey(execution: "app-1", step: "promote", attempt: 1),
             purpose: .run,
             term: 1,

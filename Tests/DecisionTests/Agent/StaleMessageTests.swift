@@ -11,7 +11,7 @@ struct StaleMessageTests {
             id: "west-1",
             region: Sample.west,
             fences: [FenceDescription(application: Sample.application, kind: "test", bound: .seconds(1))],
-            recollection: GuardianRecollection(
+            recollection: SavedLeaseState(
                 process: 2,
                 seen: [HighestSeen(application: Sample.application, epoch: 5, term: 7)]
             )
@@ -24,7 +24,7 @@ struct StaleMessageTests {
         ] as [(Term, Epoch, Refusal.Code?)]
     )
     func anOrderOfAnOlderTermOrEpochIsRefused(term: Term, epoch: Epoch, refusal: Refusal.Code?) {
-        let order = HookOrder(
+        let order = HookRequest(
             key: HookKey(execution: "app-1", step: "promote", attempt: 1),
             purpose: .run,
             term: term,

@@ -33,7 +33,7 @@ import Testing
 
     @Test func afterAMoveTheLapseIsReportedUntilItIsRepaired() throws {
         let cluster = Self.cluster(source: .on, target: .off)
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "patch")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))
         cluster.run(for: .seconds(10))
         let lapse = "database main archives no WAL in b, where app is active: archive_mode is off"
         let end = try #require(cluster.pages.last { $0.title.contains("runs in b") })

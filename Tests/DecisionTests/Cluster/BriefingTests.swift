@@ -84,7 +84,7 @@ import Testing
             return .retry(ExecutionID(words[3]), step: StepID(words[4]), reason: "")
         case _:
             try #require(words[1] == "failover")
-            var order = MoveOrder(kind: .failover, application: ApplicationID(words[2]), target: nil, reason: "")
+            var order = MoveRequest(kind: .failover, application: ApplicationID(words[2]), target: nil, reason: "")
             order.target = value(of: "--to").map { RegionID($0) }
             order.acceptedLoss = value(of: "--accept-loss").flatMap { Duration(text: $0) }
             return .move(order)
@@ -94,7 +94,7 @@ import Testing
     /// The writes of the old region end before its verdict changes, and those of the new one begin before names lead there.
     @Test func customersAreNeverSaidToBeServedDuringAMove() throws {
         let cluster = Cluster.healthy()
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "patch")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))
         var looks = 0
         while cluster.dnsRegion != "b" {
             #expect(cluster.briefing?.service != .served)

@@ -91,7 +91,7 @@ extension Cluster {
         let words = command.split(separator: " ").map(String.init)
         try #require(words.starts(with: ["holdfast", "failover", "app"]), "\(command)")
         func value(of option: String) -> String? { words.firstIndex(of: option).map { words[$0 + 1] } }
-        let order = MoveOrder(
+        let order = MoveRequest(
             kind: .failover,
             application: "app",
             target: value(of: "--to").map { RegionID($0) },

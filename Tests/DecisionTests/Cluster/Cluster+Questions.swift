@@ -11,7 +11,7 @@ extension Cluster {
     func verdict(_ region: RegionID) -> Verdict? { controller.cluster.applications["app"]?.verdicts[region] }
     func happened(_ matches: (JournalEvent) -> Bool) -> Bool { journal.contains { matches($0.event) } }
 
-    func ask(_ command: OperatorCommand, key: OrderKey? = nil) -> OperatorAnswer? {
+    func ask(_ command: OperatorCommand, key: IdempotencyKey? = nil) -> OperatorAnswer? {
         let before = answers.count
         handle(.asked(RequestNumber(UInt64(before + 1)), by: "ada", command, key: key))
         return answers.count > before ? answers[before] : nil

@@ -57,9 +57,9 @@ final class Cluster {
     /// What stands in DNS beside the records of the plan.
     var dnsNeighbours: [DNSNeighbour] = []
     /// What is seen of the DNS records, regardless of changes to them.
-    var dns = DNSSight.asWanted
+    var dns = DNSObservation.asWanted
     /// What a repair makes of it, if it makes anything of it.
-    var repairedDNS: DNSSight?
+    var repairedDNS: DNSObservation?
     private(set) var pages: [Notification] = []
     /// The pages among them, as people get them.
     private(set) var shown: [Notification] = []
@@ -90,7 +90,7 @@ final class Cluster {
 
     init() {
         store = CoordinationState(
-            board: Board(controllerSet: ControllerSetDescription(version: 1, members: ["c1"]))
+            snapshot: CoordinationSnapshot(controllerSet: ControllerSetDescription(version: 1, members: ["c1"]))
         )
         process = store.register("c1", at: .somewhere)
         controller = Self.machine(store: store, process: process, journal: [], at: Instant(sinceBoot: .seconds(1000)))
@@ -158,43 +158,43 @@ final class Cluster {
             registration: LeaseRegistration(
                 controller: "c1",
                 process: process.process,
-                controllerSet: store.board.controllerSet,
+                controllerSet: store.snapshot.controllerSet,
                 longestTerms: store.longestTerms,
-                handOver: store.board.handOvers["c1"] ?? HandOver()
+                handOver: store.snapshot.handOvers["c1"] ?? HandOver()
             ),
-            board: store.board,
+            snapshot: store.snapshot,
             cluster: cluster,
             startedAt: now
         )
     }
 
     private func startController() {
-        handle(.boardChanged(store.board))
+        handle(.boardChanged(store.snapshot))
         guard let term = try? store.campaign(process) else { return }
         handle(.electionWon(term))
     }
 
     /// Makes them controllers with a vote.
     func addPeers(_ places: [ControllerID: ControllerPlace], beside region: RegionID) {
-        store.board.controllerSet = ControllerSetDescription(version: 2, members: (places.keys + ["c1"]).sorted())
-        store.board.places = places.merging(["c1": ControllerPlace(region: region)]) { $1 }
+        store.snapshot.controllerSet = ControllerSetDescription(version: 2, members: (places.keys + ["c1"]).sorted())
+        store.snapshot.places = places.merging(["c1": ControllerPlace(region: region)]) { $1 }
         peers = places.mapValues { _ in Peer() }
     }
 
-    func changeBoard(_ change: (inout Board) -> Void) {
-        change(&store.board)
+    func changeBoard(_ change: (inout CoordinationSnapshot) -> Void) {
+        change(&store.snapshot)
         publishForPeers()
-        handle(.boardChanged(store.board))
+        handle(.boardChanged(store.snapshot))
     }
 
     private func publishForPeers() {
         for (id, peer) in peers {
-            var publication = peer.isOnline ? store.board.publications["c1"] : nil
+            var publication = peer.isOnline ? store.snapshot.publications["c1"] : nil
             if var health = publication?.health {
                 peer.change(&health)
                 publication?.health = health
             }
-            store.board.publications[id] = publication
+            store.snapshot.publications[id] = publication
         }
     }
 
@@ -215,7 +215,7 @@ final class Cluster {
         killController()
         crashAfterCommit = nil
         isControllerUp = true
-        process = store.register("c1", at: store.board.places["c1"] ?? .somewhere)
+        process = store.register("c1", at: store.snapshot.places["c1"] ?? .somewhere)
         controller = Self.machine(store: store, process: process, journal: journal, at: now)
         sleepless = controller
         startController()
@@ -254,7 +254,7 @@ final class Cluster {
             killController()
             return false
         }
-        later { self.handle(.boardChanged(self.store.board)) }
+        later { self.handle(.boardChanged(self.store.snapshot)) }
         return true
     }
 
@@ -282,17 +282,17 @@ final class Cluster {
             guard isStoreAnswering else { return }
             try? store.publish(publication, by: process)
             publishForPeers()
-            later { self.handle(.boardChanged(self.store.board)) }
+            later { self.handle(.boardChanged(self.store.snapshot)) }
         case .recordOldGrantsEnded(let version):
             try? store.recordOldGrantsEnded(by: process, before: version)
-            later { self.handle(.boardChanged(self.store.board)) }
+            later { self.handle(.boardChanged(self.store.snapshot)) }
         case .leave(let handOver):
             try? store.leave(handOver, by: process)
             later { self.handle(.left(isStored: true)) }
         case .forget(let handOver, let owner):
             try? store.forget(handOver, of: owner, by: process)
             if owner == controllerID { later { self.handle(.forgotten) } }
-            later { self.handle(.boardChanged(self.store.board)) }
+            later { self.handle(.boardChanged(self.store.snapshot)) }
         case .perform(let order): later(.milliseconds(100)) { self.perform(order) }
         case .inspect(let order): later(.milliseconds(100)) { self.inspect(order) }
         case .stop: break
@@ -338,7 +338,7 @@ final class Cluster {
         if pending.notification.severity == .page { shown.append(controller.briefed(pending)) }
     }
 
-    private func carryOut(_ order: LeaseKeeper.Effect, for application: ApplicationID) {
+    private func carryOut(_ order: LeaseGrantor.Effect, for application: ApplicationID) {
         switch order {
         case .cast(let vote):
             let isStored = (try? store.cast(vote)) != nil
@@ -351,10 +351,10 @@ final class Cluster {
             handle(.leaseStoreAnswered(application, .raiseEnded(terms)))
         case .wake: break
         }
-        handle(.boardChanged(store.board))
+        handle(.boardChanged(store.snapshot))
     }
 
-    private func perform(_ order: StepOrder) {
+    private func perform(_ order: StepRequest) {
         if let result = stepResults.removeValue(forKey: order.key.step) {
             return handle(.stepEnded(order.key, result))
         }
@@ -363,7 +363,7 @@ final class Cluster {
         handle(.stepEnded(order.key, .succeeded(outputs: [:], summary: "")))
     }
 
-    private func inspect(_ order: StepOrder) {
+    private func inspect(_ order: StepRequest) {
         deeds.append("inspect \(order.key.step)")
         let isDone = order.action.uses == "dns.failover" && dnsRegion == order.target
         handle(.stepInspected(order.key, isDone ? .done(outputs: [:], summary: "") : .notDone))

@@ -26,7 +26,7 @@ import Testing
     }
 
     @Test func aFailoverFromAHealthyRegionNamesTheBetterWay() {
-        let order = MoveOrder(kind: .failover, application: "app", target: nil, reason: "test", dryRun: true)
+        let order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "test", dryRun: true)
         let message = Cluster.healthy().ask(.move(order))?.message
         #expect(message == "would move app to b; a is healthy: holdfast switchover app would wait for its last writes")
     }

@@ -55,7 +55,7 @@ private struct Crowd {
 
     init(of size: Int, in regions: [RegionID]) {
         let set = ControllerSetDescription(version: 1, members: ["c1"])
-        var board = Board(controllerSet: set)
+        var snapshot = CoordinationSnapshot(controllerSet: set)
         machine = ControllerMachine(
             settings: ControllerSettings(id: "c1", region: "c"),
             registration: LeaseRegistration(
@@ -64,7 +64,7 @@ private struct Crowd {
                 controllerSet: set,
                 longestTerms: LeaseTerms(ttl: .seconds(3), fenceTimeout: .seconds(1))
             ),
-            board: board,
+            snapshot: snapshot,
             cluster: ClusterState(),
             startedAt: now
         )
@@ -72,8 +72,10 @@ private struct Crowd {
         handle(.electionWon(1))
         let offer = PlanOffer(plan: .example(), findings: [], source: "", reason: "test", dryRun: false)
         handle(.planOffered(1, by: "ada", offer))
-        board.applications["app"] = ApplicationBoard(assignment: Assignment(epoch: 1, region: "a", activatedEpoch: 1))
-        handle(.boardChanged(board))
+        snapshot.applications["app"] = ApplicationSnapshot(
+            assignment: Assignment(epoch: 1, region: "a", activatedEpoch: 1)
+        )
+        handle(.boardChanged(snapshot))
         for index in agents.indices {
             handle(.agentConnected(agents[index].id, agents[index].region))
             report(of: index)
@@ -128,6 +130,6 @@ private struct Crowd {
 
     /// A copy of the table would stand elsewhere. Their number is odd, so that a copy for each agent does not end where it began.
     var placeOfTable: UnsafePointer<AgentView>? {
-        machine.rooms.watch.agents.values.withUnsafeBufferPointer { $0.baseAddress }
+        machine.layers.monitoring.agents.values.withUnsafeBufferPointer { $0.baseAddress }
     }
 }

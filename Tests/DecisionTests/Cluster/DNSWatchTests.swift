@@ -4,8 +4,8 @@ import Testing
 
 /// What people are told of records that do not say what the committed epoch says.
 @Suite struct DNSWatchTests {
-    private static let drifted = DNSSight.drifted(["a record is gone"])
-    private static let unseen = DNSSight.unseen("no answer in time")
+    private static let drifted = DNSObservation.drifted(["a record is gone"])
+    private static let unseen = DNSObservation.unseen("no answer in time")
 
     private static func plan(zone: String = "example.com") -> Plan {
         var plan = Plan.example()
@@ -20,7 +20,9 @@ import Testing
     }
 
     /// How each of these looks is told of, one after the other.
-    private static func told(_ sights: [DNSSight], restartingAfter restart: Int? = nil) -> [Notification.Severity?] {
+    private static func told(_ sights: [DNSObservation], restartingAfter restart: Int? = nil) -> [Notification
+        .Severity?]
+    {
         let cluster = adopted()
         return sights.enumerated().map { index, sight in
             if index == restart { cluster.restartController() }
@@ -58,7 +60,7 @@ import Testing
     }
 
     @Test func aServerThatRefusesTheTTLIsPagedOnceAndLeftAlone() {
-        let other = DNSSight.otherTTL(["60 s"])
+        let other = DNSObservation.otherTTL(["60 s"])
         #expect(Self.told([other, other, .asWanted]) == [.page, nil, .resolved])
     }
 

@@ -125,7 +125,7 @@ import Testing
 
     @Test func aPersonsMoveWaitsForNoDrill() throws {
         let cluster = try Cluster.inTheMiddleOfADrill(in: "b")
-        let order = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")
+        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
         #expect(cluster.ask(.move(order))?.outcome == .done)
         #expect(cluster.outcomes == [.aborted])
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.epoch == 2 })

@@ -227,7 +227,7 @@ import Testing
 
     @Test func aPersonSendsItBackEarlier() throws {
         let cluster = try Cluster.away()
-        let order = MoveOrder(kind: .failback, application: "app", target: nil, reason: "enough")
+        let order = MoveRequest(kind: .failback, application: "app", target: nil, reason: "enough")
         #expect(cluster.ask(.move(order))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.state?.trip == nil })
         #expect(cluster.activeRegion == "a" && cluster.history?.last?.end?.outcome == .succeeded)

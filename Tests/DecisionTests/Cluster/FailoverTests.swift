@@ -67,7 +67,7 @@ struct FailoverTests {
         #expect(cluster.agents["a1"]?.isFenced == true)
         #expect(cluster.epoch == 2)
         let answer = cluster.ask(
-            .move(MoveOrder(kind: .failback, application: "app", target: nil, reason: "home again"))
+            .move(MoveRequest(kind: .failback, application: "app", target: nil, reason: "home again"))
         )
         #expect(answer?.outcome == .done)
         let took = try #require(cluster.run(atMost: .seconds(20)) { cluster.dnsRegion == "a" })
@@ -164,7 +164,7 @@ struct FailoverTests {
         let cluster = Cluster.healthy()
         cluster.unready = ["b"]
         cluster.run(for: .seconds(10))
-        var order = MoveOrder(kind: .failover, application: "app", target: nil, reason: "storm")
+        var order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
         #expect(cluster.ask(.move(order))?.outcome == .refused)
         order.overrides = [.readiness]
         #expect(cluster.ask(.move(order))?.outcome == .done)
@@ -255,7 +255,7 @@ struct FailoverTests {
 
     @Test func aDryRunChangesNothingAndTellsWhatDenies() {
         let cluster = Cluster.healthy()
-        let order = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "try", dryRun: true)
+        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "try", dryRun: true)
         #expect(cluster.ask(.move(order))?.outcome == .done)
         cluster.serving.remove("b")
         cluster.run(for: .seconds(10))

@@ -86,7 +86,7 @@ import Testing
 
     @Test func aPlannedMoveCountsNoClosing() {
         let cluster = Cluster.withPostgres()
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "test")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "test")))
         #expect(cluster.run(atMost: .seconds(60)) { cluster.writableRegions == ["b"] } != nil)
         cluster.run(for: .seconds(10))
         #expect(!cluster.happened { if case .agent(.fence) = $0 { true } else { false } })

@@ -11,10 +11,10 @@ import Testing
             registration: LeaseRegistration(
                 controller: "c2",
                 process: 1,
-                controllerSet: cluster.store.board.controllerSet,
+                controllerSet: cluster.store.snapshot.controllerSet,
                 longestTerms: cluster.store.longestTerms
             ),
-            board: cluster.store.board,
+            snapshot: cluster.store.snapshot,
             cluster: ClusterState(),
             startedAt: cluster.now
         )
@@ -47,18 +47,18 @@ import Testing
     @Test func opinionsMissingOnTheBoardArePublishedAgain() {
         let cluster = Cluster.healthy()
         var machine = cluster.controller
-        var board = cluster.store.board
+        var snapshot = cluster.store.snapshot
         func published(after delay: Duration) -> [Publication] {
             let now = Moment(instant: cluster.now + delay, wall: cluster.wall + delay)
-            _ = machine.handle(.boardChanged(board), at: now)
+            _ = machine.handle(.boardChanged(snapshot), at: now)
             return machine.handle(.ticked, at: now).immediate.compactMap {
                 if case .publish(let publication) = $0 { publication } else { nil }
             }
         }
-        let opinions = board.opinions(of: "c1")
-        let number = board.publications["c1"]?.number ?? 0
+        let opinions = snapshot.opinions(of: "c1")
+        let number = snapshot.publications["c1"]?.number ?? 0
         #expect(published(after: .milliseconds(100)).isEmpty)
-        board.publications = [:]
+        snapshot.publications = [:]
         let again = published(after: .milliseconds(200))
         #expect(again.map(\.opinions) == [opinions])
         #expect(again.map(\.number) == [number + 1])
@@ -70,11 +70,11 @@ import Testing
     @Test func aBlindnessOfAnEarlierLeadershipIsForgotten() {
         let cluster = Cluster.healthy()
         var machine = cluster.controller
-        var board = cluster.store.board
-        board.publications = [:]
+        var snapshot = cluster.store.snapshot
+        snapshot.publications = [:]
         func tick(after delay: Duration) -> [JournalEvent] {
             let now = Moment(instant: cluster.now + delay, wall: cluster.wall + delay)
-            _ = machine.handle(.boardChanged(board), at: now)
+            _ = machine.handle(.boardChanged(snapshot), at: now)
             return machine.handle(.ticked, at: now).records
         }
         _ = tick(after: .zero)

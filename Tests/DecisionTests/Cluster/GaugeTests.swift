@@ -53,7 +53,7 @@ import Testing
     /// An unknown loss may be more than 22 minutes.
     @Test func anUnknownLossIsAcceptedByItsNameOnly() {
         let cluster = Self.neverHeard()
-        var order = MoveOrder(kind: .failover, application: "app", target: nil, reason: "storm")
+        var order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
         order.acceptedLoss = .seconds(22 * 60)
         order.overrides = [.readiness, .targetHealth]
         #expect(cluster.ask(.move(order))?.outcome == .refused)
@@ -66,7 +66,7 @@ import Testing
         let cluster = Self.cluster()
         cluster.gauges = ["b": 3600]
         cluster.run(for: .seconds(5))
-        var order = MoveOrder(kind: .failover, application: "app", target: nil, reason: "storm")
+        var order = MoveRequest(kind: .failover, application: "app", target: nil, reason: "storm")
         order.overrides = [.unknownLoss]
         #expect(cluster.ask(.move(order))?.outcome == .refused)
         order.acceptedLoss = .seconds(7200)

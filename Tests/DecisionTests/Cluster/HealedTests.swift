@@ -33,7 +33,7 @@ import Testing
         #expect(cluster.verdict("a") == .unreachable, "not well for long enough yet")
         _ = cluster.ask(.unfreeze(application: nil, reason: "done"))
         cluster.run(for: .seconds(5))
-        let order = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")
+        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
         #expect(cluster.ask(.move(order))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.writableRegions.isEmpty })
         _ = cluster.ask(.freeze(application: nil, reason: "stop", duration: .seconds(60)))

@@ -6,7 +6,9 @@ import Runbook
 /// A leader among three controllers, without agents: the test says what the controllers publish.
 struct LeaderBench {
     private var machine: ControllerMachine
-    private var board = Board(controllerSet: ControllerSetDescription(version: 1, members: ["c1", "c2", "c3"]))
+    private var snapshot = CoordinationSnapshot(
+        controllerSet: ControllerSetDescription(version: 1, members: ["c1", "c2", "c3"])
+    )
     private var now = Instant(sinceBoot: .seconds(1000))
     private(set) var records: [JournalEvent] = []
     private(set) var pages: [Notification] = []
@@ -27,10 +29,10 @@ struct LeaderBench {
             registration: LeaseRegistration(
                 controller: "c1",
                 process: 1,
-                controllerSet: board.controllerSet,
+                controllerSet: snapshot.controllerSet,
                 longestTerms: LeaseTerms(ttl: .zero, fenceTimeout: .zero)
             ),
-            board: board,
+            snapshot: snapshot,
             cluster: ClusterState(),
             startedAt: now
         )
@@ -38,8 +40,10 @@ struct LeaderBench {
         handle(
             .planOffered(1, by: "ada", PlanOffer(plan: plan, findings: [], source: "", reason: "test", dryRun: false))
         )
-        board.applications["app"] = ApplicationBoard(assignment: Assignment(epoch: 1, region: "a", activatedEpoch: 1))
-        handle(.boardChanged(board))
+        snapshot.applications["app"] = ApplicationSnapshot(
+            assignment: Assignment(epoch: 1, region: "a", activatedEpoch: 1)
+        )
+        handle(.boardChanged(snapshot))
     }
 
     private var moment: Moment {
@@ -64,37 +68,37 @@ struct LeaderBench {
 
     /// From now on these controllers publish that they cannot do this; with nothing, they have not tried everything.
     mutating func lack(_ shortfalls: [ControllerID: [Shortfall]?]) {
-        board.publications = shortfalls.mapValues { Publication(number: 1, opinions: [], shortfalls: $0) }
-        handle(.boardChanged(board))
+        snapshot.publications = shortfalls.mapValues { Publication(number: 1, opinions: [], shortfalls: $0) }
+        handle(.boardChanged(snapshot))
         run(for: .milliseconds(200))
     }
 
     /// This controller runs a version that reads these kinds of records, and lacks this.
     mutating func join(_ controller: ControllerID, reading kinds: Int?, lacking shortfalls: [Shortfall]) {
-        board.publications[controller] = Publication(
+        snapshot.publications[controller] = Publication(
             number: 1,
             opinions: [],
             shortfalls: shortfalls,
             journalKinds: kinds
         )
-        handle(.boardChanged(board))
+        handle(.boardChanged(snapshot))
         run(for: .milliseconds(200))
     }
 
     /// Someone has acknowledged an incident by a link at this controller.
     mutating func publish(_ acknowledgement: LinkAcknowledgement, by controller: ControllerID) {
-        board.publications[controller] = Publication(number: 2, opinions: [], acknowledgements: [acknowledgement])
-        handle(.boardChanged(board))
+        snapshot.publications[controller] = Publication(number: 2, opinions: [], acknowledgements: [acknowledgement])
+        handle(.boardChanged(snapshot))
         run(for: .milliseconds(200))
     }
 
     /// From now on the controllers publish this of the active region, and others nothing.
     mutating func say(_ verdicts: [ControllerID: Verdict], under version: PlanVersion = 1) {
-        board.publications = verdicts.mapValues {
+        snapshot.publications = verdicts.mapValues {
             let opinion = VerdictOpinion(application: "app", planVersion: version, region: "a", verdict: $0)
             return Publication(number: 1, opinions: [opinion])
         }
-        handle(.boardChanged(board))
+        handle(.boardChanged(snapshot))
     }
 
     mutating func ask(_ command: OperatorCommand) -> OperatorAnswer? {
@@ -105,27 +109,27 @@ struct LeaderBench {
 
     /// The store shows this set, and who has recorded that its grants under the outgoing one have ended.
     mutating func change(to set: ControllerSetDescription, ended: Set<ControllerID>) {
-        board.controllerSet = set
-        board.oldGrantsEnded = ended
-        handle(.boardChanged(board))
+        snapshot.controllerSet = set
+        snapshot.oldGrantsEnded = ended
+        handle(.boardChanged(snapshot))
     }
 
     /// The store has records up to here.
     mutating func showJournal(upTo position: JournalPosition) {
-        board.position = position
-        handle(.boardChanged(board))
+        snapshot.position = position
+        handle(.boardChanged(snapshot))
     }
 
     /// Where each controller has said that it stands.
     mutating func stand(_ regions: [ControllerID: RegionID]) {
-        board.places = regions.mapValues { ControllerPlace(region: $0) }
-        handle(.boardChanged(board))
+        snapshot.places = regions.mapValues { ControllerPlace(region: $0) }
+        handle(.boardChanged(snapshot))
     }
 
     /// The store answers for a while, as often as the shell asks it, and shows this leader.
     mutating func answer(for duration: Duration, leader: ControllerID?) {
-        board.leader = leader
-        handle(.boardChanged(board))
+        snapshot.leader = leader
+        handle(.boardChanged(snapshot))
         let end = now + duration
         while now < end {
             handle(.storeAnswered(ago: .zero))
@@ -141,7 +145,7 @@ struct LeaderBench {
     mutating func loseLeadership() { handle(.leadershipLost(machine.cluster)) }
 
     mutating func open(proposal number: ProposalNumber) {
-        board.applications["app"]?.openProposal = Proposal(
+        snapshot.applications["app"]?.openProposal = Proposal(
             number: number,
             application: "app",
             epoch: 1,
@@ -151,8 +155,8 @@ struct LeaderBench {
             proof: .confirmationOrWait,
             deadline: Timestamp(milliseconds: 2_000_000)
         )
-        board.applications["app"]?.lastProposal = number
-        handle(.boardChanged(board))
+        snapshot.applications["app"]?.lastProposal = number
+        handle(.boardChanged(snapshot))
     }
 
     /// An agent of the active region is there and holds a lease by grants of these controllers.

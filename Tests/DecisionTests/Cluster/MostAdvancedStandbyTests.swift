@@ -144,7 +144,7 @@ import Testing
     @Test func aPlannedMoveWaitsForTheLastWriteAndKeepsItsTarget() {
         let cluster = Self.withLaggingFirstStandby()
         cluster.run(for: .seconds(3))
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "patch")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))
         cluster.run(for: .seconds(10))
         #expect(cluster.dnsRegion == "b")
     }

@@ -22,7 +22,7 @@ import Testing
     }
 
     private static func move(_ cluster: Cluster) throws -> ExecutionID {
-        let order = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: false)
+        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: false)
         #expect(cluster.ask(.move(order))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.deeds.contains { $0.hasPrefix("http.verify") } })
         cluster.run(for: .seconds(5))
@@ -48,7 +48,7 @@ import Testing
         _ = cluster.ask(.abort("app-1", reason: "a slip"))
         cluster.agents["b2"]?.hookEnding = .succeeded(outputs: [:])
         cluster.run(for: .seconds(5))
-        _ = cluster.ask(.move(MoveOrder(kind: .failover, application: "app", target: "b", reason: "finish")))
+        _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "finish")))
         cluster.run(for: .seconds(30))
         #expect(cluster.controller.cluster.executions["app-2"]?.ending == .succeeded)
         #expect(cluster.deeds.count { $0.hasPrefix("run hook \(hook)") } == 1, "\(cluster.deeds)")

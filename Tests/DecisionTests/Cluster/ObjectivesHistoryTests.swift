@@ -93,7 +93,7 @@ import Testing
     @Test func aPlannedMoveCountsFromItsOrder() throws {
         let cluster = Self.cluster()
         let ordered = cluster.wall
-        let order = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")
+        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
         #expect(cluster.ask(.move(order))?.outcome == .done)
         let took = try #require(cluster.run(atMost: .seconds(60)) { cluster.isSettled(in: "b") })
         let recovery = try #require(try history(cluster).recoveries.first)

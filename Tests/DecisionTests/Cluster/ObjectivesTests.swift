@@ -39,7 +39,7 @@ import Testing
 
     @Test func theNextMoveIsExpectedToTakeAsLongAsTheLast() throws {
         let cluster = Cluster.healthy()
-        let order = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")
+        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
         #expect(cluster.ask(.move(order))?.outcome == .done)
         let isOver = cluster.run(atMost: .seconds(60)) {
             cluster.epoch == 2 && cluster.controller.cluster.openExecutions.isEmpty

@@ -56,8 +56,8 @@ import Testing
     @Test func aPlannedMoveAwayFromALostRegionIsRefusedAndNamesTheFailover() throws {
         let plan = Plan.example(mode: .approval).switchingOver(by: "postgres.fence")
         let cluster = Cluster.healthy(plan, more: ["a1": [DatabaseEngine.postgres.hook(.fence, for: "main")]])
-        func order(_ kind: MoveOrder.Kind) -> OperatorAnswer? {
-            cluster.ask(.move(MoveOrder(kind: kind, application: "app", target: "b", reason: "test", dryRun: true)))
+        func order(_ kind: MoveRequest.Kind) -> OperatorAnswer? {
+            cluster.ask(.move(MoveRequest(kind: kind, application: "app", target: "b", reason: "test", dryRun: true)))
         }
         #expect(order(.switchover)?.outcome == .done)
         // Without power it ends no connection.
@@ -246,7 +246,7 @@ import Testing
         let cluster = Self.withDNS()
         let adopt = "holdfast dns adopt app public --reason …"
         #expect(try Self.readiness(cluster).obstacles.map(\.remedy) == [adopt])
-        let order = MoveOrder(kind: .switchover, application: "app", target: nil, reason: "test", dryRun: true)
+        let order = MoveRequest(kind: .switchover, application: "app", target: nil, reason: "test", dryRun: true)
         let denied = try #require(cluster.ask(.move(order)))
         #expect(denied.outcome == .refused && denied.message.contains(adopt))
         cluster.kill("a")

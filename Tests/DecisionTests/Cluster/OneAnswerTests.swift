@@ -47,12 +47,12 @@ import Testing
     }
 
     private static func order(
-        _ kind: MoveOrder.Kind,
+        _ kind: MoveRequest.Kind,
         dryRun: Bool = true,
         overrides: [GateOverride] = []
     ) -> OperatorCommand {
         .move(
-            MoveOrder(
+            MoveRequest(
                 kind: kind,
                 application: "app",
                 target: "b",
@@ -68,7 +68,7 @@ import Testing
         let cluster = Cluster.healthy(.measured())
         cluster.gauges = ["a": 0, "b": 0]
         cluster.run(for: .seconds(5))
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "patch")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "patch")))
         _ = try #require(
             cluster.run(atMost: .seconds(20)) { cluster.controller.cluster.executions["app-1"]?.ending != nil }
         )

@@ -62,7 +62,7 @@ import Testing
     @Test(arguments: [false, true])
     func aSwitchoverAndAFailbackPageNoOne(runsInStandby: Bool) throws {
         let site = Site(runsInStandby: runsInStandby)
-        for (kind, execution) in [(.switchover, "app-1"), (.failback, "app-2")] as [(MoveOrder.Kind, ExecutionID)] {
+        for (kind, execution) in [(.switchover, "app-1"), (.failback, "app-2")] as [(MoveRequest.Kind, ExecutionID)] {
             try site.move(kind)
             try site.run(atMost: .seconds(120)) { site.ending(execution) == .succeeded }
             site.run(for: .seconds(90))
@@ -225,8 +225,8 @@ private final class Site {
 
     func ending(_ id: ExecutionID) -> ExecutionOutcome? { cluster.controller.cluster.executions[id]?.ending }
 
-    func move(_ kind: MoveOrder.Kind) throws {
-        let answer = cluster.ask(.move(MoveOrder(kind: kind, application: "app", target: nil, reason: "planned")))
+    func move(_ kind: MoveRequest.Kind) throws {
+        let answer = cluster.ask(.move(MoveRequest(kind: kind, application: "app", target: nil, reason: "planned")))
         try #require(answer?.outcome == .done, "\(answer?.message ?? "")")
     }
 

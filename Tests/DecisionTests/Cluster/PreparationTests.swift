@@ -31,7 +31,7 @@ import Testing
 
     @discardableResult
     private static func order(_ cluster: Cluster, dryRun: Bool = false) throws -> MoveView {
-        let order = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: dryRun)
+        let order = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works", dryRun: dryRun)
         let answer = try #require(cluster.ask(.move(order)))
         #expect(answer.outcome == .done, "\(answer.message)")
         guard case .move(let view)? = answer.body else { throw Missing() }
@@ -167,7 +167,7 @@ import Testing
         let cluster = Self.cluster(Self.asking())
         try Self.order(cluster)
         cluster.run(for: .seconds(2))
-        let failover = MoveOrder(kind: .failover, application: "app", target: "b", reason: "smoke in the hall")
+        let failover = MoveRequest(kind: .failover, application: "app", target: "b", reason: "smoke in the hall")
         let answer = cluster.ask(.move(failover))
         #expect(answer?.outcome == .done, "\(answer?.message ?? "")")
         _ = try #require(cluster.run(atMost: .seconds(10)) { cluster.epoch == 2 })
@@ -178,7 +178,7 @@ import Testing
     @Test func aSecondPlannedMoveIsRefusedMeanwhile() throws {
         let cluster = Self.cluster(Self.asking())
         try Self.order(cluster)
-        let again = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")
+        let again = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
         #expect(cluster.ask(.move(again))?.outcome == .refused)
         #expect(Self.ending(cluster, "app-1") == nil)
     }
@@ -196,7 +196,7 @@ import Testing
     @Test(arguments: 1...10) func aControllerThatDiesAfterAnyCommitFinishesTheMove(commit: Int) throws {
         let cluster = Self.cluster()
         cluster.crashAfterCommit = cluster.commits + commit
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")))
         cluster.run(for: .seconds(8))
         cluster.restartController()
         _ = cluster.run(atMost: .seconds(60)) { Self.ending(cluster, "app-2") == .succeeded }
@@ -209,11 +209,11 @@ import Testing
     @Test func aMoveFromARegionThatWasNeverActivatedWaitsForNothing() throws {
         let cluster = Self.cluster()
         for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.hookEnding = .failed(exitCode: 1, summary: "no") }
-        _ = cluster.ask(.move(MoveOrder(kind: .failover, application: "app", target: "b", reason: "fire")))
+        _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "fire")))
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.pages.contains { $0.title.contains("a person") } })
         _ = cluster.ask(.abort("app-1", reason: "enough"))
         cluster.run(for: .seconds(5))
-        let answer = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: "a", reason: "back")))
+        let answer = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: "a", reason: "back")))
         guard case .move(let view)? = answer?.body else { throw Missing() }
         #expect(view.proposal != nil && view.preparation == nil, "\(answer?.message ?? "")")
     }

@@ -9,7 +9,7 @@ import Testing
     /// A planned move to `b` that hangs in this step.
     private static func moving(until step: StepID, plan: Plan = .postgres()) throws -> Cluster {
         let cluster = Cluster.withPostgres(plan)
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: "b", reason: "patch")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: "b", reason: "patch")))
         try cluster.play(until: step)
         return cluster
     }

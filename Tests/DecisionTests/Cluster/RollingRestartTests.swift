@@ -44,7 +44,10 @@ struct RollingRestartTests {
             #expect(cluster.writableRegions == ["a"])
         }
         #expect(cluster.pages.isEmpty)
-        #expect(cluster.store.board.handOvers.isEmpty, "soon after a newer grant is held, nothing has to be waited for")
+        #expect(
+            cluster.store.snapshot.handOvers.isEmpty,
+            "soon after a newer grant is held, nothing has to be waited for"
+        )
     }
 
     /// The last grant of the process before is not its own.
@@ -90,7 +93,7 @@ struct RollingRestartTests {
         cluster.run(for: .seconds(20))
         cluster.restartController()
         _ = try #require(
-            cluster.run(atMost: .seconds(20)) { cluster.controller.board.applications["app"]?.openProposal != nil }
+            cluster.run(atMost: .seconds(20)) { cluster.controller.snapshot.applications["app"]?.openProposal != nil }
         )
         guard case .status(let view)? = cluster.ask(.status)?.body else { throw Missing() }
         let latest = try #require(view.applications.first?.fencedBy)
@@ -116,7 +119,7 @@ struct RollingRestartTests {
                 longestTerms: LeaseTerms(ttl: .zero, fenceTimeout: .zero),
                 handOver: left
             ),
-            board: Board(),
+            snapshot: CoordinationSnapshot(),
             cluster: ClusterState(),
             startedAt: .boot
         )

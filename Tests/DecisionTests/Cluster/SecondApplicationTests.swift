@@ -43,7 +43,9 @@ import Testing
 
     private static func switchOver(_ cluster: Cluster) throws -> ExecutionOutcome? {
         cluster.run(for: .seconds(15))
-        let answer = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")))
+        let answer = cluster.ask(
+            .move(MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works"))
+        )
         try #require(answer?.outcome == .done, "\(answer?.message ?? "")")
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.epoch == 2 })
         cluster.introduce("b1") { $0.databases[0].takesWrites = true }

@@ -80,7 +80,7 @@ final class SimulatedAgent {
         life += 1
         isUp = true
         mayWrite = false
-        let recollection = GuardianRecollection(
+        let recollection = SavedLeaseState(
             process: process,
             seen: seen.values.sorted { $0.application < $1.application }
         )
@@ -102,13 +102,13 @@ final class SimulatedAgent {
     /// The next process is on another disk.
     func loseDisk() { (runs, seen, ledger) = ([:], [:], "second") }
 
-    func begin(_ order: HookOrder) {
+    func begin(_ order: HookRequest) {
         guard order.purpose == .run, order.isRemembered(in: ledger) else { return }
         (lastHook, hookParameters) = (order.key, order.parameters)
         runs[order.key] = runs[order.key] ?? hookEnding
     }
 
-    func state(of order: HookOrder) -> HookStatus.State {
+    func state(of order: HookRequest) -> HookStatus.State {
         guard let known = runs[order.key] else { return order.isRemembered(in: ledger) ? .notStarted : .interrupted }
         return openHook ?? known
     }

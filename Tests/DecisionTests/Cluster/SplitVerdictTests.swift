@@ -6,14 +6,14 @@ import Testing
 @Suite struct SplitVerdictTests {
     private static func common(_ verdicts: [Verdict?]) -> CommonVerdict? {
         let members = (1...verdicts.count).map { ControllerID("c\($0)") }
-        var board = Board(controllerSet: ControllerSetDescription(version: 1, members: members))
+        var snapshot = CoordinationSnapshot(controllerSet: ControllerSetDescription(version: 1, members: members))
         for (member, verdict) in zip(members, verdicts) {
-            board.publications[member] = verdict.map {
+            snapshot.publications[member] = verdict.map {
                 let opinion = VerdictOpinion(application: "app", planVersion: 1, region: "a", verdict: $0)
                 return Publication(number: 1, opinions: [opinion])
             }
         }
-        return board.commonVerdict(on: "a", of: "app", under: 1)
+        return snapshot.commonVerdict(on: "a", of: "app", under: 1)
     }
 
     private static let agreements: [([Verdict?], Verdict?)] = [

@@ -161,7 +161,7 @@ struct StoreMemberTests {
         }
         #expect(!page.contains("member c2"), "the survivor has no fault")
         let answer = try #require(
-            cluster.ask(.move(MoveOrder(kind: .failover, application: "app", target: nil, reason: "now")))
+            cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: nil, reason: "now")))
         )
         #expect(
             answer.outcome == .noQuorumOrLeader && answer.message.contains("etcd has no quorum (\(Self.witnessIsDead)")

@@ -13,7 +13,7 @@ struct SurvivorTests {
 
     @Test func controllerPublishesWhomItDoesNotHearUntilItDoes() {
         let cluster = Cluster.ofThree()
-        var unheard: [UnheardAgents]? { cluster.store.board.publications["c1"]?.health?.unheard }
+        var unheard: [UnheardAgents]? { cluster.store.snapshot.publications["c1"]?.health?.unheard }
         cluster.addAgent("b3", in: "b")
         cluster.kill(agent: "b1")
         cluster.deafen(to: "c")
@@ -113,9 +113,9 @@ struct SurvivorTests {
         cluster.run(for: .seconds(30))
         leave(8)
         cluster.run(for: terms.longestHold - .milliseconds(100))
-        #expect(cluster.store.board.handOvers["c2"] != nil, "newer grants count from the beginning")
+        #expect(cluster.store.snapshot.handOvers["c2"] != nil, "newer grants count from the beginning")
         cluster.run(for: .seconds(1))
-        #expect((cluster.store.board.handOvers["c2"] != nil) == isOnline)
+        #expect((cluster.store.snapshot.handOvers["c2"] != nil) == isOnline)
     }
 
     @Test(arguments: [([30, 31, 0], false), ([-30, -30], false), ([30, 0, 0], true), ([30], true)])

@@ -14,7 +14,7 @@ import Testing
         let cluster = Cluster.healthy(plan)
         cluster.adoptDNS("public")
         for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.openHook = .running }
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")))
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.deeds.contains { $0.hasPrefix("run hook") } })
         return cluster
     }
@@ -63,7 +63,7 @@ import Testing
     @Test func aFailoverThatAPersonOrderedIsTheirs() throws {
         let cluster = Cluster.healthy()
         for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.openHook = .running }
-        _ = cluster.ask(.move(MoveOrder(kind: .failover, application: "app", target: "b", reason: "fire")))
+        _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "fire")))
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.deeds.contains { $0.hasPrefix("run hook") } })
         cluster.kill("b")
         cluster.run(for: .seconds(20))
@@ -80,7 +80,7 @@ import Testing
         cluster.run(for: .seconds(1))
         let page = try #require(cluster.pages.first { $0.title == "app-1 ended: aborted" })
         #expect(page.details.contains { $0.contains("holdfast switchover app --to a") })
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "as it says")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "as it says")))
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.dnsRegion == "a" })
     }
 
@@ -92,7 +92,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(60)) { Self.ending(cluster, "app-1") == .aborted })
         cluster.kill("a")
         cluster.run(for: .seconds(1))
-        let order = MoveOrder(kind: .failover, application: "app", target: "b", reason: "as the page says")
+        let order = MoveRequest(kind: .failover, application: "app", target: "b", reason: "as the page says")
         let answer = cluster.ask(.move(order))
         #expect(answer?.outcome == .done, "\(answer?.message ?? "")")
         guard case .move(let move)? = answer?.body else { throw CancellationError() }
@@ -120,7 +120,7 @@ import Testing
         cluster.gauges = ["b": 0]
         cluster.run(for: .seconds(5))
         for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.openHook = .running }
-        let switchover = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "works")
+        let switchover = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "works")
         #expect(cluster.ask(.move(switchover))?.outcome == .done)
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.deeds.contains { $0.hasPrefix("run hook") } })
         cluster.logs["a"] = [.end: 5000, .timeline: 1, .fenced: 1]
@@ -137,11 +137,11 @@ import Testing
         else { throw CancellationError() }
         #expect(status.applications.first?.toDo == ["the move to b is not finished: \(command)"])
         #expect(readiness.first?.obstacles.map(\.remedy) == [command])
-        let back = MoveOrder(kind: .switchover, application: "app", target: "a", reason: "back", dryRun: true)
+        let back = MoveRequest(kind: .switchover, application: "app", target: "a", reason: "back", dryRun: true)
         let refused = try #require(cluster.ask(.move(back)))
         #expect(refused.outcome == .refused && refused.message.contains(command), "\(refused.message)")
         #expect(!refused.message.contains("rejoin"), "\(refused.message)")
-        let finish = MoveOrder(kind: .failover, application: "app", target: "b", reason: "as it says")
+        let finish = MoveRequest(kind: .failover, application: "app", target: "b", reason: "as it says")
         #expect(cluster.ask(.move(finish))?.outcome == .done)
     }
 
@@ -155,7 +155,7 @@ import Testing
         let refused = cluster.ask(adoption)
         #expect(refused?.outcome == .refused)
         #expect(refused?.message.contains("never activated") == true && refused?.message.contains("switchover") == true)
-        _ = cluster.ask(.move(MoveOrder(kind: .switchover, application: "app", target: nil, reason: "as it says")))
+        _ = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: nil, reason: "as it says")))
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.dnsRegion == "a" })
         cluster.run(for: .seconds(5))
         _ = cluster.ask(adoption)

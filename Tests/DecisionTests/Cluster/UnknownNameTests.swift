@@ -31,7 +31,7 @@ import Testing
     ]
 
     private static func move(_ application: ApplicationID, to target: RegionID) -> OperatorCommand {
-        .move(MoveOrder(kind: .failover, application: application, target: target, reason: "x"))
+        .move(MoveRequest(kind: .failover, application: application, target: target, reason: "x"))
     }
 
     @Test func theFirstWrongNameIsAnsweredWithItsRemedy() throws {

@@ -10,7 +10,7 @@ import Testing
     /// The fold of a journal that only tells of plans and hours.
     private struct Memory {
         var cluster = ClusterState()
-        var watch = ExposureWatch()
+        var monitoring = ExposureWatch()
         private(set) var events: [JournalEvent] = []
         private var now = Moment(instant: .boot, wall: Timestamp(milliseconds: 1_800_000_000_000).floored(to: .day))
 
@@ -28,7 +28,7 @@ import Testing
                 let sights = cluster.applications.keys.map {
                     ExposureWatch.Sight(application: $0, loss: loss($0), limit: .seconds(900))
                 }
-                watch.add(sights, at: now)
+                monitoring.add(sights, at: now)
                 pass(.seconds(10))
                 tell()
             }
@@ -39,7 +39,7 @@ import Testing
         }
 
         private mutating func tell() {
-            for hour in watch.ended where hour.start > cluster.exposedHour {
+            for hour in monitoring.ended where hour.start > cluster.exposedHour {
                 let event = cluster.event(of: hour)
                 events.append(event)
                 cluster.apply(event, at: now.wall)

@@ -25,7 +25,7 @@ import Testing
     @Test(arguments: [(5, false), (7, true)]) func possibleWritesOfALostSourceCountAsLost(objective: Int, isMoved: Bool)
     {
         let cluster = Self.measured(objective: objective)
-        let planned = MoveOrder(kind: .switchover, application: "app", target: "b", reason: "try", dryRun: true)
+        let planned = MoveRequest(kind: .switchover, application: "app", target: "b", reason: "try", dryRun: true)
         #expect(cluster.ask(.move(planned))?.outcome == .done, "a healthy source stops before it is left")
         cluster.kill("a")
         #expect((cluster.run(atMost: .seconds(30)) { cluster.epoch == 2 } != nil) == isMoved)

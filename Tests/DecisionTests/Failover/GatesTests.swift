@@ -55,7 +55,7 @@ import Testing
     }
 
     private static func order(accepting loss: Duration? = nil, _ overrides: [GateOverride] = []) -> FailoverCause {
-        .failover(OperatorOrder(by: "ada", reason: "storm", acceptedLoss: loss, overrides: overrides))
+        .failover(Attribution(by: "ada", reason: "storm", acceptedLoss: loss, overrides: overrides))
     }
 
     @Test func anUnknownLossNamesWhatTheStandbyWarnsOf() {
@@ -66,7 +66,7 @@ import Testing
 
     /// A drill is no emergency, and nobody stands beside it.
     @Test func aDrillKeepsItsDistanceFromFailovers() {
-        var inputs = Self.open(.switchover(OperatorOrder(by: "holdfast", reason: "", drill: "yearly")))
+        var inputs = Self.open(.switchover(Attribution(by: "holdfast", reason: "", drill: "yearly")))
         (inputs.mode, inputs.sourceVerdict) = (.approval, .healthy)
         #expect(Gates.denials(inputs).isEmpty)
         inputs.attempts = AutomaticAttempts(last: Self.now)
@@ -195,7 +195,7 @@ import Testing
     }
 
     @Test func theHandbookHasTheTableOfGates() throws {
-        let drill = FailoverCause.switchover(OperatorOrder(by: "holdfast", reason: "", drill: "yearly"))
+        let drill = FailoverCause.switchover(Attribution(by: "holdfast", reason: "", drill: "yearly"))
         let orders =
             [("not checked", Self.order()), ("`--accept-loss`", Self.order(accepting: .seconds(3600)))]
             + GateOverride.allCases.map { ("`--override \($0.rawValue)`", Self.order([$0])) }

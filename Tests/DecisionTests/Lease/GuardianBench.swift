@@ -3,13 +3,13 @@ import Domain
 
 /// A guardian on a bench: the test sends its reports, answers them and works its fence.
 struct GuardianBench {
-    var guardian: Guardian
+    var guardian: LeaseHolder
     /// Whether its fence confirms at once the renewals that answers lead to.
     var takesRenewals = true
     private(set) var reportAnswered: ReportNumber = 0
 
     init(highestEpoch: Epoch = 0, fenceBound: Duration = .seconds(2), inherited: InheritedLease? = nil) {
-        guardian = Guardian(
+        guardian = LeaseHolder(
             application: Sample.application,
             region: Sample.east,
             fenceBound: fenceBound,
@@ -53,7 +53,7 @@ struct GuardianBench {
         set: ControllerSetDescription = Sample.set(),
         over: ProposalNumber = 0,
         at seconds: Double
-    ) -> [Guardian.Effect] {
+    ) -> [LeaseHolder.Effect] {
         let grant = Grant(epoch: epoch, terms: terms, controllerSet: set, proposalsOver: over)
         let answer = LeaseAnswer(
             application: Sample.application,
@@ -70,7 +70,7 @@ struct GuardianBench {
         by controller: ControllerID,
         for report: ReportNumber? = nil,
         at seconds: Double
-    ) -> [Guardian.Effect] {
+    ) -> [LeaseHolder.Effect] {
         let effects = guardian.handle(
             .answered(controller: controller, report: report ?? reportAnswered, answer),
             at: .at(seconds)
@@ -87,7 +87,7 @@ struct GuardianBench {
         ofProposal number: ProposalNumber,
         by controller: ControllerID = "c",
         at seconds: Double
-    ) -> [Guardian.Effect] {
+    ) -> [LeaseHolder.Effect] {
         let told = LeaseAnswer(
             application: Sample.application,
             assignment: Sample.assignment(),
@@ -100,9 +100,9 @@ struct GuardianBench {
     mutating func finishFence(at seconds: Double) { _ = guardian.handle(.fenceClosed, at: .at(seconds)) }
 }
 
-extension [Guardian.Effect] {
+extension [LeaseHolder.Effect] {
     /// The orders to the fence, without what is kept on disk and without wakes.
-    var orders: [Guardian.Effect] {
+    var orders: [LeaseHolder.Effect] {
         filter {
             switch $0 {
             case .close, .open, .extend: true

@@ -4,7 +4,7 @@ import Testing
 
 /// Safety contract, 3.1 rules 0 and 2: when a guardian fences, and when it lifts again.
 struct GuardianFenceTests {
-    private let fence: [Guardian.Effect] = [.close, .saveLeaseForSuccessor(nil)]
+    private let fence: [LeaseHolder.Effect] = [.close, .saveLeaseForSuccessor(nil)]
 
     @Test func rule2_itFencesTheInstantTheLeaseEnds() {
         var bench = GuardianBench.open()

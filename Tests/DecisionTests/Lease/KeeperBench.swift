@@ -3,8 +3,8 @@ import Domain
 
 /// A controller's lease keeper on a bench: the test is the store and the guardians.
 struct KeeperBench {
-    var keeper: LeaseKeeper
-    private(set) var effects: [LeaseKeeper.Effect] = []
+    var keeper: LeaseGrantor
+    private(set) var effects: [LeaseGrantor.Effect] = []
 
     /// Registers at 0 s in a store that has `stored` terms; by default there was no grant before.
     init(
@@ -19,10 +19,10 @@ struct KeeperBench {
             longestTerms: stored,
             handOver: HandOver(left)
         )
-        keeper = LeaseKeeper(
+        keeper = LeaseGrantor(
             application: Sample.application,
             registration: registration,
-            board: Self.board(sequence: sequence),
+            snapshot: Self.snapshot(sequence: sequence),
             at: .at(0)
         )
     }
@@ -42,14 +42,14 @@ struct KeeperBench {
         return bench
     }
 
-    static func board(
+    static func snapshot(
         epoch: Epoch = 1,
         region: RegionID = Sample.east,
         open: Proposal? = nil,
         last: ProposalNumber = 0,
         sequence: VoteSequence = 4
-    ) -> ApplicationBoard {
-        ApplicationBoard(
+    ) -> ApplicationSnapshot {
+        ApplicationSnapshot(
             assignment: Sample.assignment(epoch, region),
             openProposal: open,
             lastProposal: max(last, open?.number ?? 0),
@@ -59,15 +59,15 @@ struct KeeperBench {
     }
 
     @discardableResult
-    mutating func handle(_ event: LeaseKeeper.Event, at seconds: Double) -> [LeaseKeeper.Effect] {
+    mutating func handle(_ event: LeaseGrantor.Event, at seconds: Double) -> [LeaseGrantor.Effect] {
         effects = keeper.handle(event, at: .at(seconds))
         return effects
     }
 
     /// A proposal is opened, and the controller agrees to it.
     @discardableResult
-    mutating func agree(proof: Proposal.Proof = .confirmationOrWait, at seconds: Double) -> [LeaseKeeper.Effect] {
-        handle(.boardChanged(Self.board(open: Sample.proposal(proof: proof))), at: seconds)
+    mutating func agree(proof: Proposal.Proof = .confirmationOrWait, at seconds: Double) -> [LeaseGrantor.Effect] {
+        handle(.boardChanged(Self.snapshot(open: Sample.proposal(proof: proof))), at: seconds)
         return handle(.agreed(1, true), at: seconds)
     }
 
@@ -91,7 +91,7 @@ struct KeeperBench {
             margin: 0,
             held: held.map { ["a": $0] } ?? [:]
         )
-        let guardian = ReportingGuardian(
+        let guardian = ReportingLeaseHolder(
             process: process,
             region: region,
             report: number,

@@ -6,7 +6,7 @@ import Testing
 struct KeeperGrantTests {
     @Test func rule1_aGrantSaysEpochTermsSetAndWhichProposalsAreOver() {
         var bench = KeeperBench.granting()
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 3, last: 5)), at: 1)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 3, last: 5)), at: 1)
         let expected = Grant(epoch: 3, terms: Sample.terms, controllerSet: Sample.set(), proposalsOver: 5)
         #expect(bench.report(1, at: 2).grant == expected)
     }
@@ -26,30 +26,30 @@ struct KeeperGrantTests {
         var bench = KeeperBench.granting()
         bench.handle(.agreed(1, true), at: 1)
         #expect(bench.isGranting(at: 1), "no proposal is open")
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(1))), at: 2)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(1))), at: 2)
         #expect(!bench.isGranting(at: 2), "it agrees to the proposal that is open")
         bench.handle(.agreed(1, false), at: 3)
         bench.handle(.withdrawalEnded(.stored(5)), at: 3)
         #expect(bench.isGranting(at: 3), "it does not agree any more")
         bench.handle(.agreed(1, true), at: 4)
-        bench.handle(.boardChanged(KeeperBench.board(last: 1)), at: 5)
+        bench.handle(.boardChanged(KeeperBench.snapshot(last: 1)), at: 5)
         #expect(bench.isGranting(at: 5), "the proposal is over")
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(2))), at: 6)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(2))), at: 6)
         #expect(bench.isGranting(at: 6), "it was never asked about the next one")
     }
 
     @Test func rule0_guardiansAreToldOfAnOpenProposalByEveryController() {
         var bench = KeeperBench.granting()
         #expect(bench.report(1, at: 1).openProposal == nil)
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(1))), at: 2)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(1))), at: 2)
         #expect(bench.report(2, at: 2).openProposal == 1)
-        bench.handle(.boardChanged(KeeperBench.board(last: 1)), at: 3)
+        bench.handle(.boardChanged(KeeperBench.snapshot(last: 1)), at: 3)
         #expect(bench.report(3, at: 3).openProposal == nil)
     }
 
     @Test func rule0_aGrantDuringAnOpenProposalDoesNotSayThatItIsOver() {
         var bench = KeeperBench.granting()
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(3))), at: 2)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(3))), at: 2)
         #expect(bench.report(1, at: 2).grant?.proposalsOver == 2)
     }
 
@@ -90,8 +90,8 @@ struct KeeperGrantTests {
         #expect(bench.report(1, at: 1).grant?.terms == shorter)
     }
 
-    @Test(arguments: [nil, LeaseKeeper.Guarding.nothing])
-    func withoutLeasesInThePlanNothingIsGranted(guarding: LeaseKeeper.Guarding?) {
+    @Test(arguments: [nil, LeaseGrantor.Guarding.nothing])
+    func withoutLeasesInThePlanNothingIsGranted(guarding: LeaseGrantor.Guarding?) {
         var bench = KeeperBench.granting()
         bench.handle(.guardingChanged(guarding), at: 1)
         #expect(!bench.isGranting(at: 1))
@@ -99,16 +99,16 @@ struct KeeperGrantTests {
 
     @Test func rule5_anEpochThatHasEndedIsNeverGrantedAgain() {
         var bench = KeeperBench.granting()
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 2, region: Sample.west, last: 1)), at: 1)
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 1, region: Sample.east, last: 1)), at: 2)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 2, region: Sample.west, last: 1)), at: 1)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 1, region: Sample.east, last: 1)), at: 2)
         #expect(!bench.isGranting(at: 2))
         #expect(bench.report(1, region: Sample.west, at: 2).grant?.epoch == 2)
     }
 
     @Test func rule0_aLateBoardDoesNotOpenAProposalAgainThatIsOver() {
         var bench = KeeperBench.granting()
-        bench.handle(.boardChanged(KeeperBench.board(last: 1)), at: 1)
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(1))), at: 2)
+        bench.handle(.boardChanged(KeeperBench.snapshot(last: 1)), at: 1)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(1))), at: 2)
         let answer = bench.report(1, at: 3)
         #expect(answer.openProposal == nil)
         #expect(answer.grant?.proposalsOver == 1)
@@ -120,7 +120,7 @@ struct KeeperGrantTests {
         bench.report(1, by: AgentProcess(agent: "web9", process: 1), region: Sample.west, highestEpoch: 2, at: 2)
         #expect(bench.keeper.guardiansAhead == [EpochClaim(agent: "web9", epoch: 2)])
         #expect(!bench.isGranting(at: 2), "another guardian has seen the later epoch")
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 2, last: 1)), at: 3)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 2, last: 1)), at: 3)
         #expect(bench.isGranting(at: 3))
     }
 
@@ -128,7 +128,7 @@ struct KeeperGrantTests {
         var bench = KeeperBench.granting()
         bench.handle(.holdChanged(1), at: 1)
         #expect(!bench.isGranting(at: 1), "under the epoch of the restore nothing is granted")
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 2, region: Sample.west, last: 1)), at: 2)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 2, region: Sample.west, last: 1)), at: 2)
         #expect(bench.report(1, region: Sample.west, at: 2).grant?.epoch == 2, "a person has said where it is active")
     }
 

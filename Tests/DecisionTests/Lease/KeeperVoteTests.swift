@@ -20,7 +20,7 @@ struct KeeperVoteTests {
         bench.handle(.agreed(1, true), at: 20)
         #expect(bench.cast == nil)
         bench.handle(.agreed(1, false), at: 20)
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(1))), at: 20)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(1))), at: 20)
         #expect(bench.cast == nil)
         bench.handle(.agreed(2, true), at: 20)
         #expect(bench.cast == nil)
@@ -28,7 +28,7 @@ struct KeeperVoteTests {
 
     @Test func rule3_itDoesNotVoteForAProposalToEndAnotherEpoch() {
         var bench = KeeperBench.granting()
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 2, open: Sample.proposal(1, epoch: 1))), at: 20)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 2, open: Sample.proposal(1, epoch: 1))), at: 20)
         bench.handle(.agreed(1, true), at: 20)
         #expect(bench.cast == nil)
     }

@@ -5,7 +5,7 @@ import Testing
 /// Safety contract, 3.1 rules 3 and 5: what a vote forbids, and how it is taken back.
 struct KeeperWithdrawalTests {
     private let vote = KeeperBench.vote()
-    private let withdrawal: [LeaseKeeper.Effect] = [.withdraw(epoch: 1)]
+    private let withdrawal: [LeaseGrantor.Effect] = [.withdraw(epoch: 1)]
 
     @Test func rule3_nothingIsGrantedFromBeforeTheVoteIsSentUntilItsWithdrawalIsStored() {
         var bench = KeeperBench.casting()
@@ -75,18 +75,18 @@ struct KeeperWithdrawalTests {
         #expect(!bench.isGranting(at: 22))
         #expect(bench.handle(.woken, at: 23) == withdrawal, "the board may be late; it asks again")
         bench.handle(.withdrawalEnded(.refused), at: 24)
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 2, region: Sample.west, last: 1)), at: 25)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 2, region: Sample.west, last: 1)), at: 25)
         #expect(!bench.isGranting(at: 25))
         #expect(bench.report(1, region: Sample.west, at: 25).grant?.epoch == 2)
     }
 
-    @Test(arguments: [LeaseKeeper.StoreResult.stored, .unknown])
-    func rule5_closingTheProposalVoidsTheVote(result: LeaseKeeper.StoreResult) {
+    @Test(arguments: [LeaseGrantor.StoreResult.stored, .unknown])
+    func rule5_closingTheProposalVoidsTheVote(result: LeaseGrantor.StoreResult) {
         var bench = KeeperBench.casting()
         bench.handle(.voteEnded(vote, result), at: 21)
-        bench.handle(.boardChanged(KeeperBench.board(last: 1)), at: 22)
+        bench.handle(.boardChanged(KeeperBench.snapshot(last: 1)), at: 22)
         #expect(bench.isGranting(at: 22))
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(2))), at: 30)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(2))), at: 30)
         bench.handle(.agreed(2, true), at: 30)
         #expect(bench.cast == KeeperBench.vote(proposal: 2))
     }
@@ -94,7 +94,7 @@ struct KeeperWithdrawalTests {
     @Test func rule3_aLateBoardThatDoesNotShowTheVoteDoesNotVoidIt() {
         var bench = KeeperBench.casting()
         bench.handle(.voteEnded(vote, .stored), at: 21)
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(1))), at: 22)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(1))), at: 22)
         bench.handle(.agreed(1, false), at: 22)
         #expect(bench.effects == withdrawal)
         #expect(!bench.isGranting(at: 22))
@@ -104,8 +104,8 @@ struct KeeperWithdrawalTests {
         var bench = KeeperBench.granting()
         bench.report(1, at: 20)
         bench.agree(at: 20)
-        bench.handle(.boardChanged(KeeperBench.board(last: 1)), at: 21)
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(2))), at: 22)
+        bench.handle(.boardChanged(KeeperBench.snapshot(last: 1)), at: 21)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(2))), at: 22)
         bench.handle(.agreed(2, true), at: 22)
         #expect(bench.keeper.vote == .none)
         bench.handle(.woken, at: 26)
@@ -114,7 +114,7 @@ struct KeeperWithdrawalTests {
 
     @Test func rule5_anAnswerToAVoteThatIsVoidChangesNothing() {
         var bench = KeeperBench.casting()
-        bench.handle(.boardChanged(KeeperBench.board(last: 1)), at: 21)
+        bench.handle(.boardChanged(KeeperBench.snapshot(last: 1)), at: 21)
         bench.handle(.voteEnded(vote, .stored), at: 22)
         #expect(bench.keeper.vote == .none)
         #expect(bench.isGranting(at: 22))
@@ -123,7 +123,7 @@ struct KeeperWithdrawalTests {
     @Test func rule5_aNewEpochEndsTheVoteAndItsGrants() {
         var bench = KeeperBench.casting()
         bench.handle(.voteEnded(vote, .stored), at: 21)
-        bench.handle(.boardChanged(KeeperBench.board(epoch: 2, region: Sample.west, last: 1)), at: 22)
+        bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 2, region: Sample.west, last: 1)), at: 22)
         #expect(bench.keeper.vote == .none)
         #expect(bench.report(1, region: Sample.west, at: 22).grant?.epoch == 2)
     }
@@ -131,7 +131,7 @@ struct KeeperWithdrawalTests {
     @Test func rule6_aVoteCarriesTheProcessAndTheSequenceOfItsRegistration() {
         var bench = KeeperBench(sequence: 12)
         bench.handle(.guardingChanged(.nothing), at: 0)
-        bench.handle(.boardChanged(KeeperBench.board(open: Sample.proposal(1), sequence: 12)), at: 20)
+        bench.handle(.boardChanged(KeeperBench.snapshot(open: Sample.proposal(1), sequence: 12)), at: 20)
         bench.handle(.agreed(1, true), at: 20)
         #expect(bench.cast?.process == 7)
         #expect(bench.cast?.sequence == 12)

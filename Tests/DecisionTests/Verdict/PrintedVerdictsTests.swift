@@ -10,7 +10,11 @@ import Testing
         let rows = VerdictRow.Agents.allCases.map { agents in
             [words(agents)] + VerdictRow.Vantage.allCases.map { "`\(VerdictRow(agents, $0).verdict.rawValue)`" }
         }
-        try Golden(below: "../../../Sources/Core/Decision/Decision.docc").check(table: head, rows, in: "SafetyContract.md")
+        try Golden(below: "../../../Sources/Core/Decision/Decision.docc").check(
+            table: head,
+            rows,
+            in: "SafetyContract.md"
+        )
     }
 
     private func words(_ agents: VerdictRow.Agents) -> String {

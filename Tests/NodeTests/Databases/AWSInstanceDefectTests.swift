@@ -25,7 +25,7 @@ struct AWSInstanceDefectTests {
                 rds: SideBySide(RDSDefinition(instance: "main", source: source), service)
             )
             #expect(database.actions == (source == nil ? [.promote] : [.promote, .rejoin]))
-            return await OwnHooks.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
+            return await BuiltinActions.defects(databases: ["main": database], parameters: [:], services: [:], in: [:])
         }
         #expect(await defects(from: nil).isEmpty)
         let lost = RDSDefinition.Source(instance: "lost", region: "us-west-2", endpoint: aws.endpoint)

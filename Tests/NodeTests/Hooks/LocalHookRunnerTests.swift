@@ -32,14 +32,14 @@ struct LocalHookRunnerTests {
     }
 
     private func order(
-        _ purpose: HookOrder.Purpose = .run,
+        _ purpose: HookRequest.Purpose = .run,
         key: HookKey? = nil,
         hook: HookName = "promote",
         parameters: [String: String] = [:],
         timeout: Duration = .seconds(60),
         ledger: HookLedgerID? = nil
-    ) -> HookOrder {
-        HookOrder(
+    ) -> HookRequest {
+        HookRequest(
             key: key ?? self.key,
             purpose: purpose,
             term: 4,

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import AgentMemory
+@testable import AgentState
 
 /// What agents of every release have on disk is known to those of this one.
 struct ReleasedStateTests {
@@ -24,7 +24,7 @@ struct ReleasedStateTests {
         let released = Golden(below: "Released").folder.appending(path: format).path
         try FileManager.default.copyItem(atPath: released, toPath: scratch.file("state"))
         let directories = AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run"))
-        let recollection = try await GuardianMemoryOnDisk(directories).recall()
+        let recollection = try await LeaseStateFiles(directories).recall()
         #expect(recollection.process.rawValue > process && recollection.seen == seen)
     }
 }

@@ -46,7 +46,7 @@ struct AWSContentManifestTests {
         _ settings: [String: String] = [:],
         on service: ServiceDefinition
     ) async throws {
-        let order = ServiceOrder("assets", settings, environment: [:]) { _ in }
+        let order = ServiceRequest("assets", settings, environment: [:]) { _ in }
         try await service.work(action, by: order).run()
     }
 
@@ -65,7 +65,7 @@ struct AWSContentManifestTests {
         // A second one leaves the first out, and is no damage to that.
         try store.age(bucket, minutes: 300)
         try await perform(.manifest, on: service)
-        let order = ServiceOrder("assets", ["since": "1h"], environment: [:]) { _ in }
+        let order = ServiceRequest("assets", ["since": "1h"], environment: [:]) { _ in }
         #expect(try await service.work(.restore, by: order).isDone() == true)
         let whole = await compare(service)
         #expect(whole.summary == "all 36 objects of the manifest are there" && whole.outcome == .passed)

@@ -18,7 +18,7 @@ struct StatusServerTests {
             region: "us-east-1",
             guardians: guardians.map { name, active in
                 let end = active.map { now.advanced(by: $0) }
-                return GuardianStatus(
+                return LeaseHolderStatus(
                     application: name,
                     epoch: 7,
                     isFenced: active == nil,

@@ -24,8 +24,8 @@ struct OrphanedFencesTests {
     }
 
     /// An agent process that holds a lease by grants of three controllers. It dies when its last reference is gone.
-    private func agent(leaving deadlines: [Duration]?, from start: Instant) async throws -> GuardianMemoryOnDisk {
-        let memory = GuardianMemoryOnDisk(directories)
+    private func agent(leaving deadlines: [Duration]?, from start: Instant) async throws -> LeaseStateFiles {
+        let memory = LeaseStateFiles(directories)
         _ = try await memory.recall()
         guard let deadlines else { return memory }
         let instants = deadlines.map { start.advanced(by: $0) }
@@ -67,7 +67,7 @@ struct OrphanedFencesTests {
 
     @Test func anAgentThatDiedInTheMiddleOfItsFenceIsFencedAtOnce() async throws {
         // Before it closes, an agent strikes the lease off the record.
-        var memory: GuardianMemoryOnDisk? = try await agent(
+        var memory: LeaseStateFiles? = try await agent(
             leaving: Array(repeating: .seconds(600), count: 3),
             from: clock.instant
         )
@@ -138,7 +138,7 @@ struct OrphanedFencesTests {
     @Test func aSuccessorOpensNothingWhileTheFenceIsBeingClosed() async throws {
         let slow = RecordingFence("printapp", mayClose: false)
         _ = try await agent(leaving: [], from: clock.instant)
-        let successor = GuardianMemoryOnDisk(directories)
+        let successor = LeaseStateFiles(directories)
         let process = try await successor.recall().process
         try await withThrowingTaskGroup { group in
             group.addTask { _ = await orphans(slow).closeAtDeadlines() }
@@ -148,7 +148,7 @@ struct OrphanedFencesTests {
                 #expect(await slow.closedAt != nil, "it has taken over before")
             }
             // Time for it to try.
-            await OwnThread.pause(.milliseconds(50))
+            await DedicatedThread.pause(.milliseconds(50))
             await slow.letClose()
             try await group.waitForAll()
         }

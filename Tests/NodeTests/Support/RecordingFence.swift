@@ -18,7 +18,7 @@ actor RecordingFence: Fence {
 
     func close() async {
         isClosing = true
-        while !mayClose { await OwnThread.pause(.milliseconds(2)) }
+        while !mayClose { await DedicatedThread.pause(.milliseconds(2)) }
         closedAt = SystemTime().instant
     }
 

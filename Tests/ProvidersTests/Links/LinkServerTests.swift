@@ -14,7 +14,7 @@ struct LinkServerTests {
     private static let began = Timestamp(milliseconds: 1_795_396_303_250)
 
     /// Knows one incident.
-    private final class Desk: LinkDesk {
+    private final class Desk: LinkHandler {
         let incident: NIOLockedValueBox<LinkedIncident>
         let names = NIOLockedValueBox<[OperatorName?]>([])
         let lines = NIOLockedValueBox<[String]>([])
@@ -63,7 +63,7 @@ struct LinkServerTests {
         )
         let path = link.replacing("https://holdfast.example.com", with: "")
         let arguments = ["-s", "-i", "-m", "60"] + options + ["http://127.0.0.1:\(server.port)\(path)"]
-        let answer = try await OwnThread.run { try Program.output("/usr/bin/curl", arguments) }
+        let answer = try await DedicatedThread.run { try Program.output("/usr/bin/curl", arguments) }
         await server.close()
         return answer
     }
@@ -144,7 +144,9 @@ struct LinkServerTests {
                 "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", scratch.file("key"),
             ]
             let names = ["-subj", "/CN=\(name)", "-addext", "subjectAltName=DNS:\(name)", "-out", scratch.file("crt")]
-            _ = try await OwnThread.run { try Program.output("/usr/bin/openssl", ["req", "-x509"] + key + names) }
+            _ = try await DedicatedThread.run {
+                try Program.output("/usr/bin/openssl", ["req", "-x509"] + key + names)
+            }
         }
         try await issue("old.example.com")
         let identity = TLSConfiguration.Identity(certificateFile: scratch.file("crt"), keyFile: scratch.file("key"))
@@ -155,7 +157,7 @@ struct LinkServerTests {
         let path = try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")?.dropFirst(28))
         let place = "new.example.com:\(server.port)"
         let arguments = ["-s", "-i", "-m", "60", "--cacert", scratch.file("crt"), "--resolve", "\(place):127.0.0.1"]
-        let page = try await OwnThread.run { [arguments] in
+        let page = try await DedicatedThread.run { [arguments] in
             try Program.output("/usr/bin/curl", arguments + ["https://\(place)\(path)"])
         }
         await server.close()

@@ -59,8 +59,8 @@ struct CheckerTests {
             )
     }
 
-    private static func order(attempt: Int) -> StepOrder {
-        StepOrder(
+    private static func order(attempt: Int) -> StepRequest {
+        StepRequest(
             key: HookKey(execution: "x", step: "a", attempt: attempt),
             isCompensation: false,
             action: Action(uses: "hook"),

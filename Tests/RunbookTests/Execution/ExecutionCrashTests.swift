@@ -139,7 +139,7 @@ struct CrashRun {
         }
     }
 
-    private func order(_ step: StepID, _ attempt: Int, _ isCompensation: Bool) -> StepOrder? {
+    private func order(_ step: StepID, _ attempt: Int, _ isCompensation: Bool) -> StepRequest? {
         guard let progress = execution.state.progress(of: step) else { return nil }
         return try? ExecutionPass(execution, at: now).stepOrder(
             of: progress,
@@ -179,7 +179,7 @@ struct CrashRun {
     }
 
     /// The first tries fail, as many as the case says; tries that never took place do not count.
-    private func outcome(of order: StepOrder) -> ModelWorld.Truth {
+    private func outcome(of order: StepRequest) -> ModelWorld.Truth {
         let name = order.actionName
         let failed = world.keys.filter {
             $0 != order.key && world.orders[$0]?.actionName == name && world.truths[$0] == .failed
@@ -197,6 +197,6 @@ struct CrashRun {
     }
 }
 
-extension StepOrder {
+extension StepRequest {
     fileprivate var actionName: String { isCompensation ? "undo \(key.step)" : "\(key.step)" }
 }

@@ -17,7 +17,7 @@ struct ModelWorld {
     }
 
     private(set) var truths: [HookKey: Truth] = [:]
-    private(set) var orders: [HookKey: StepOrder] = [:]
+    private(set) var orders: [HookKey: StepRequest] = [:]
     /// Keys in the order of their orders, so that chance does not depend on the order of a dictionary.
     private(set) var keys: [HookKey] = []
     private(set) var violations: [String] = []
@@ -32,7 +32,7 @@ struct ModelWorld {
 
     /// A step is ordered again only if all its earlier tries are over without effect, it is safe to repeat, or a person
     /// answers for them.
-    mutating func perform(_ order: StepOrder) {
+    mutating func perform(_ order: StepRequest) {
         let key = order.key
         if !ordered.insert(key).inserted { violations.append("\(key) was ordered twice") }
         for earlier in keys where earlier.step == key.step && earlier.attempt < key.attempt {
@@ -45,7 +45,7 @@ struct ModelWorld {
         if truths[key] == nil { place(order, .onItsWay) }
     }
 
-    mutating func place(_ order: StepOrder, _ truth: Truth) {
+    mutating func place(_ order: StepRequest, _ truth: Truth) {
         if orders[order.key] == nil { keys.append(order.key) }
         orders[order.key] = order
         truths[order.key] = truth
@@ -59,7 +59,7 @@ struct ModelWorld {
 
     /// What an inspection of the world shows. An inspection also bars a step that has not begun (rule S3: the agent has
     /// seen a higher term).
-    mutating func inspect(_ order: StepOrder) -> Execution.Inspection {
+    mutating func inspect(_ order: StepRequest) -> Execution.Inspection {
         switch truths[order.key] {
         case .onItsWay, .barred, nil:
             place(order, .barred)
@@ -80,7 +80,7 @@ struct ModelWorld {
     }
 }
 
-extension StepOrder {
+extension StepRequest {
     fileprivate var outputsOfWorld: [String: String] {
         Dictionary(uniqueKeysWithValues: outputs.map { ($0, "value of \($0)") })
     }

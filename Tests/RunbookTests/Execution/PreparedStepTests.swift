@@ -48,7 +48,7 @@ struct PreparedStepTests {
             names.map { HookAgent(id: $0, region: "west", hooks: ["restart"], ledger: nil) }
         }
         var first = ExecutionHeader.test([restart])
-        first.preparing = .switchover(OperatorOrder(by: "ann", reason: "works"))
+        first.preparing = .switchover(Attribution(by: "ann", reason: "works"))
         var (preparation, outcome) = Execution.start(first, hookAgents: agents("w1", "w2"), at: .test(.zero))
         for order in outcome.orders {
             outcome = preparation.handle(.ended(order.key, .succeeded(outputs: [:], summary: "")), at: .test(.zero))

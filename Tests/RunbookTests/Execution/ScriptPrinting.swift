@@ -56,7 +56,7 @@ extension Execution.Effect {
     }
 }
 
-extension StepOrder {
+extension StepRequest {
     fileprivate var scriptText: String {
         let parameters = action.with.mapValues { $0.scalarText ?? "…" }
         return "\(isCompensation ? "undoing " : "")\(key.step)#\(key.attempt): \(action.uses) \(text(of: parameters))"

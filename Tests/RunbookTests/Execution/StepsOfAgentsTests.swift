@@ -204,7 +204,7 @@ struct StepsOfAgentsTests {
 
 extension Execution.Outcome {
     /// What is to be carried out, in order.
-    var orders: [StepOrder] {
+    var orders: [StepRequest] {
         effects.compactMap { effect in
             guard case .perform(let order) = effect else { return nil }
             return order

@@ -126,7 +126,7 @@ import TestSupport
             #expect(late?.code == .conditionFailed)
             #expect(late?.message.contains("c2 leads under term 2") == true, "\(late?.message ?? "")")
             #expect(try await second.records(after: 0, limit: 10).count == 2)
-            #expect(first.feed.board.leader == "c2")
+            #expect(first.feed.snapshot.leader == "c2")
             try await first.resign(scene.process, term: scene.term)
             #expect(try await second.campaign(two) == 2, "what is no more cannot be given up")
         }

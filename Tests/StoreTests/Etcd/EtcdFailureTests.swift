@@ -100,7 +100,7 @@ import Testing
                     try await eventually("it registers") {
                         (try? await store.register("c1", at: .somewhere)) != nil
                     }
-                    try await eventually("and follows") { store.feed.board.places["c1"] != nil }
+                    try await eventually("and follows") { store.feed.snapshot.places["c1"] != nil }
                 }
                 group.cancelAll()
             }
@@ -128,11 +128,11 @@ import Testing
             let settings = try members.settings()
             try await withEtcdStores(2, settings, controllers: ["c1", "c2"]) { stores in
                 let scene = try await Scene(stores[0])
-                try await eventually("the second sees it") { stores[1].feed.board == stores[0].feed.board }
+                try await eventually("the second sees it") { stores[1].feed.snapshot == stores[0].feed.snapshot }
                 try await members.kill(0)
                 try await scene.append([.noted("1")])
                 try await scene.append([.noted("2")])
-                try await eventually("the second sees it still") { stores[1].feed.board == stores[0].feed.board }
+                try await eventually("the second sees it still") { stores[1].feed.snapshot == stores[0].feed.snapshot }
             }
         }
     }
@@ -187,9 +187,9 @@ import Testing
             try await server.compact()
             try await withThrowingTaskGroup(of: Void.self) { group in
                 group.addTask { try? await late.run() }
-                try await eventually("it knows all") { late.feed.board == stores[0].feed.board }
+                try await eventually("it knows all") { late.feed.snapshot == stores[0].feed.snapshot }
                 try await scene.append([.noted("6")])
-                try await eventually("and goes on to hear") { late.feed.board.position == 8 }
+                try await eventually("and goes on to hear") { late.feed.snapshot.position == 8 }
                 group.cancelAll()
             }
             await late.close()
@@ -211,7 +211,7 @@ import Testing
             #expect(records.map(\.position) == [3])
             proxy.set(.passing)
             try await expectNotes(1, of: stores[0])
-            #expect(stores[0].feed.board.position == 3)
+            #expect(stores[0].feed.snapshot.position == 3)
         }
     }
 
@@ -247,9 +247,9 @@ import Testing
                 try await scene.take(.vote(1))
                 // What it has not seen yet it would have to ask for, and no answer comes through.
                 try await eventually("the voter sees the first vote") {
-                    voting[0].feed.board.applications["shop"]?.votes["c1"] != nil
+                    voting[0].feed.snapshot.applications["shop"]?.votes["c1"] != nil
                 }
-                let sequence = try #require(voting[0].feed.board.applications["shop"]?.sequences["c2"])
+                let sequence = try #require(voting[0].feed.snapshot.applications["shop"]?.sequences["c2"])
                 let vote = Vote(
                     controller: "c2",
                     process: voter.process,
@@ -261,7 +261,7 @@ import Testing
                 for proxy in proxies { proxy.set(.holding) }
                 async let answer: Void = voting[0].cast(vote)
                 try await eventually("the vote is there") {
-                    leading[0].feed.board.applications["shop"]?.votes["c2"] != nil
+                    leading[0].feed.snapshot.applications["shop"]?.votes["c2"] != nil
                 }
                 try await scene.append([.committed(.shop(1), votes: ["c1", "c2"])])
                 // The answer that was kept back is lost now, and the other way is open.

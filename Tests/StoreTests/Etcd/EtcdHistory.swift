@@ -55,7 +55,7 @@ final class EtcdHistory: Sendable {
 
     private static func replay<Answer>(_ write: StateWrite<Answer>) -> @Sendable (inout CoordinationState) -> String {
         { state in
-            do throws(BoardRefusal) { return "\(try write.decide(&state).answer)" } catch {
+            do throws(StoreRefusal) { return "\(try write.decide(&state).answer)" } catch {
                 return "refused: \(error.message)"
             }
         }

@@ -77,7 +77,7 @@ import Testing
             let epochs = names.map { JournalEvent.failover(.epochCreated(application: $0, epoch: 1, region: "east")) }
             let records = try await scene.append(verdicts + epochs)
             #expect(records.map(\.event) == verdicts + epochs)
-            #expect(try await scene.board.applications.count == names.count + 1)
+            #expect(try await scene.snapshot.applications.count == names.count + 1)
             #expect(try await Array(scene.journal.suffix(records.count)) == records)
         }
     }

@@ -63,7 +63,7 @@ struct EtcdMoveTests {
                 #expect(registration.process.process == 2)
                 #expect(registration.handOver == Self.left)
                 #expect(registration.longestTerms == Self.terms)
-                #expect(registration.board.applications["shop"]?.assignment.epoch == 2)
+                #expect(registration.snapshot.applications["shop"]?.assignment.epoch == 2)
                 #expect(try await stores[0].campaign(registration.process) == 2)
                 #expect(try await stores[1].records(after: 0, limit: 1000) == journal)
             }

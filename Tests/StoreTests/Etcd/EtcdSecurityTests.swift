@@ -196,7 +196,7 @@ import Testing
                 try await scene.append([.noted("1")])
                 try await eventually("the watch tells") { try stores[0].known().complete >= stores[0].known().newest }
                 try await stores[0].publish(Publication(number: 2, opinions: []), by: scene.process)
-                #expect(try await scene.board.publications == ["c1": Publication(number: 2, opinions: [])])
+                #expect(try await scene.snapshot.publications == ["c1": Publication(number: 2, opinions: [])])
             }
         }
     }

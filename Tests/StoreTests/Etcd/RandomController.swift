@@ -53,7 +53,9 @@ struct RandomController {
     private mutating func step() async throws {
         guard let process else { return }
         let state = try store.known().state
-        if let term, state.board.leader != id || state.board.term != term, random.next() % 2 == 0 { self.term = nil }
+        if let term, state.snapshot.leader != id || state.snapshot.term != term, random.next() % 2 == 0 {
+            self.term = nil
+        }
         if term == nil, random.next() % 3 == 0 {
             let name = random.next() % 2 == 0 ? "campaign" : "take-over"
             let write: StateWrite<Term?> = name == "campaign" ? .campaign(process) : .takeOver(process)
@@ -79,7 +81,7 @@ struct RandomController {
         case 4...6: try await cast(by: process, in: state)
         case 7, 8:
             let id = anyApplication()
-            let epoch = state.board.applications[id]?.assignment.epoch ?? 1
+            let epoch = state.snapshot.applications[id]?.assignment.epoch ?? 1
             try await perform("withdraw", .withdraw(process, application: id, epoch: epoch))
         case _:
             guard let term else { return }
@@ -90,14 +92,14 @@ struct RandomController {
 
     private mutating func cast(by process: ControllerProcess, in state: CoordinationState) async throws {
         let id = anyApplication()
-        guard let board = state.board.applications[id] else { return }
+        guard let snapshot = state.snapshot.applications[id] else { return }
         let vote = Vote(
             controller: process.controller,
             process: process.process,
-            sequence: board.sequences[process.controller] ?? 1,
+            sequence: snapshot.sequences[process.controller] ?? 1,
             application: id,
-            epoch: board.assignment.epoch,
-            proposal: board.openProposal?.number ?? board.lastProposal
+            epoch: snapshot.assignment.epoch,
+            proposal: snapshot.openProposal?.number ?? snapshot.lastProposal
         )
         try await perform("cast", .cast(vote))
     }
@@ -106,7 +108,7 @@ struct RandomController {
 
     private mutating func event(in state: CoordinationState) -> JournalEvent {
         let id = anyApplication()
-        guard let board = state.board.applications[id] else {
+        guard let snapshot = state.snapshot.applications[id] else {
             return .failover(.epochCreated(application: id, epoch: 1, region: "east"))
         }
         switch random.next() % 12 {
@@ -115,19 +117,19 @@ struct RandomController {
         case 2, 3: return .freeze(.unfrozen(application: id, by: "ann", reason: "test"))
         case 4: return .noted("a note")
         case 5:
-            return .controllers(.setChanged(nextSet(after: state.board.controllerSet), by: nil, reason: "test"))
+            return .controllers(.setChanged(nextSet(after: state.snapshot.controllerSet), by: nil, reason: "test"))
         case _: break
         }
-        guard let proposal = board.openProposal else {
-            return .failover(.proposalOpened(proposal(board.lastProposal.next, of: id, board.assignment)))
+        guard let proposal = snapshot.openProposal else {
+            return .failover(.proposalOpened(proposal(snapshot.lastProposal.next, of: id, snapshot.assignment)))
         }
-        guard board.votes.count >= state.board.controllerSet.majority || random.next() % 8 == 0 else {
+        guard snapshot.votes.count >= state.snapshot.controllerSet.majority || random.next() % 8 == 0 else {
             return random.next() % 8 == 0
                 ? .failover(.proposalClosed(application: id, number: proposal.number, reason: "test"))
                 : .noted("waiting")
         }
         return .failover(
-            .epochCommitted(proposal, planVersion: state.planVersions[id] ?? 1, votes: board.votes.keys.sorted())
+            .epochCommitted(proposal, planVersion: state.planVersions[id] ?? 1, votes: snapshot.votes.keys.sorted())
         )
     }
 

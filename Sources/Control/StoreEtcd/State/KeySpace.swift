@@ -187,13 +187,13 @@ struct StoredControllers: Codable {
 
     /// Terms in whole milliseconds that are not less: a stored one may be longer than what was granted, never shorter.
     init(_ state: CoordinationState) {
-        set = state.board.controllerSet
-        oldGrantsEnded = state.board.oldGrantsEnded.isEmpty ? nil : state.board.oldGrantsEnded.sorted()
+        set = state.snapshot.controllerSet
+        oldGrantsEnded = state.snapshot.oldGrantsEnded.isEmpty ? nil : state.snapshot.oldGrantsEnded.sorted()
         processes = state.processes
-        places = state.board.places
+        places = state.snapshot.places
         longestTTL = state.longestTerms.ttl.millisecondsRoundedUp
         longestFence = state.longestTerms.fenceTimeout.millisecondsRoundedUp
-        handOvers = state.board.handOvers.isEmpty ? nil : state.board.handOvers
+        handOvers = state.snapshot.handOvers.isEmpty ? nil : state.snapshot.handOvers
     }
 
     var longestTerms: LeaseTerms {

@@ -21,7 +21,7 @@ struct StateImage: Sendable {
 
     /// Nothing is known yet.
     init() {
-        state = CoordinationState(board: Board())
+        state = CoordinationState(snapshot: CoordinationSnapshot())
         journalEnd = .empty
     }
 
@@ -43,7 +43,7 @@ struct StateImage: Sendable {
             guard part.mayVanish || !present.contains(part) else {
                 throw PortError(.damaged, "the key \(part) in etcd was deleted: restore it (holdfast restore)")
             }
-            if case .opinion(let controller) = part { state.board.publications[controller] = nil }
+            if case .opinion(let controller) = part { state.snapshot.publications[controller] = nil }
             present.remove(part)
         }
         revisions[part] = revision
@@ -67,37 +67,37 @@ struct StateImage: Sendable {
             guard let chain = try decode(StoredJournalEnd.self, value, part).chain else { throw unreadable(part) }
             guard chain.position >= journalEnd.position else { throw goneBack(part) }
             journalEnd = chain
-            state.board.position = chain.position
+            state.snapshot.position = chain.position
         case .controllers:
             let stored = try decode(StoredControllers.self, value, part)
-            guard stored.set.version >= state.board.controllerSet.version else { throw goneBack(part) }
-            state.board.controllerSet = stored.set
-            state.board.oldGrantsEnded = Set(stored.oldGrantsEnded ?? [])
+            guard stored.set.version >= state.snapshot.controllerSet.version else { throw goneBack(part) }
+            state.snapshot.controllerSet = stored.set
+            state.snapshot.oldGrantsEnded = Set(stored.oldGrantsEnded ?? [])
             state.processes = stored.processes
-            state.board.places = stored.places
+            state.snapshot.places = stored.places
             state.longestTerms = stored.longestTerms
-            state.board.handOvers = stored.handOvers ?? [:]
+            state.snapshot.handOvers = stored.handOvers ?? [:]
         case .plans:
             let stored = try decode(StoredPlans.self, value, part)
             state.planVersions = stored.versions
             state.freezes = stored.freezesByScope
         case .application(let id):
-            let stored = try decode(ApplicationBoard.self, value, part)
-            if let known = state.board.applications[id], stored.assignment.epoch < known.assignment.epoch {
+            let stored = try decode(ApplicationSnapshot.self, value, part)
+            if let known = state.snapshot.applications[id], stored.assignment.epoch < known.assignment.epoch {
                 throw goneBack(part)
             }
-            state.board.applications[id] = stored
+            state.snapshot.applications[id] = stored
         case .opinion(let controller):
             // It obliges nothing: an unreadable publication of another version counts as missing.
-            state.board.publications[controller] = try? decode(Publication.self, value, part)
+            state.snapshot.publications[controller] = try? decode(Publication.self, value, part)
         case .copy(let controller): copies[controller] = try decode(StoredCopy.self, value, part).position
         }
     }
 
     private mutating func readLeadership(_ stored: StoredLeadership) throws(PortError) {
-        guard stored.term >= state.board.term else { throw goneBack(.leadership) }
-        state.board.term = stored.term
-        state.board.leader = stored.leader
+        guard stored.term >= state.snapshot.term else { throw goneBack(.leadership) }
+        state.snapshot.term = stored.term
+        state.snapshot.leader = stored.leader
         state.leadingProcess = stored.process
     }
 
@@ -128,9 +128,11 @@ struct StateImage: Sendable {
     /// - Throws: ``PortError`` `.rejected` if a part cannot be written.
     func changes(to new: CoordinationState, adding entries: [StoredEntry]) throws(PortError) -> [Part: Data?] {
         var changes: [Part: Data?] = [:]
-        let (old, board) = (state, new.board)
-        if (old.board.term, old.board.leader, old.leadingProcess) != (board.term, board.leader, new.leadingProcess) {
-            let stored = StoredLeadership(term: board.term, leader: board.leader, process: new.leadingProcess)
+        let (old, snapshot) = (state, new.snapshot)
+        if (old.snapshot.term, old.snapshot.leader, old.leadingProcess) != (
+            snapshot.term, snapshot.leader, new.leadingProcess
+        ) {
+            let stored = StoredLeadership(term: snapshot.term, leader: snapshot.leader, process: new.leadingProcess)
             changes[.leadership] = try Self.encode(stored)
         }
         if let last = entries.last {
@@ -142,13 +144,13 @@ struct StateImage: Sendable {
         if (old.planVersions, old.freezes) != (new.planVersions, new.freezes) {
             changes[.plans] = try Self.encode(StoredPlans(new))
         }
-        for (id, application) in board.applications where application != old.board.applications[id] {
+        for (id, application) in snapshot.applications where application != old.snapshot.applications[id] {
             changes[.application(id)] = try Self.encode(application)
         }
-        for (id, publication) in board.publications where publication != old.board.publications[id] {
+        for (id, publication) in snapshot.publications where publication != old.snapshot.publications[id] {
             changes[.opinion(id)] = try Self.encode(publication)
         }
-        for id in old.board.publications.keys where board.publications[id] == nil {
+        for id in old.snapshot.publications.keys where snapshot.publications[id] == nil {
             changes.updateValue(nil, forKey: .opinion(id))
         }
         return changes

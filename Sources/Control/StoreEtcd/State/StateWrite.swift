@@ -18,12 +18,12 @@ package struct StateWrite<Answer: Sendable>: Sendable {
     /// Whether what it writes vanishes with the session.
     let isOfSession: Bool
     /// Decides on a state, and changes it. It changes nothing when it refuses.
-    package let decide: @Sendable (inout CoordinationState) throws(BoardRefusal) -> Decision
+    package let decide: @Sendable (inout CoordinationState) throws(StoreRefusal) -> Decision
 
     init(
         _ scope: WriteScope,
         isOfSession: Bool = false,
-        _ decide: @escaping @Sendable (inout CoordinationState) throws(BoardRefusal) -> Decision
+        _ decide: @escaping @Sendable (inout CoordinationState) throws(StoreRefusal) -> Decision
     ) {
         self.scope = scope
         self.isOfSession = isOfSession
@@ -38,14 +38,14 @@ extension StateWrite {
         _ controller: ControllerID,
         at place: ControllerPlace
     ) -> StateWrite<ControllerProcess> {
-        StateWrite<ControllerProcess>(.register(controller)) { state throws(BoardRefusal) in
+        StateWrite<ControllerProcess>(.register(controller)) { state throws(StoreRefusal) in
             .init(answer: state.register(controller, at: place))
         }
     }
 
     /// Becomes the leader if there is none, or stays it. It can be repeated: the next try sees a first one that succeeded.
     package static func campaign(_ process: ControllerProcess) -> StateWrite<Term?> {
-        StateWrite<Term?>(.campaign) { state throws(BoardRefusal) in
+        StateWrite<Term?>(.campaign) { state throws(StoreRefusal) in
             let term = try state.campaign(process)
             return .init(answer: term, beats: term != nil)
         }
@@ -53,7 +53,7 @@ extension StateWrite {
 
     /// Takes the leadership from one that was silent for too long.
     package static func takeOver(_ process: ControllerProcess) -> StateWrite<Term?> {
-        StateWrite<Term?>(.takeOver) { state throws(BoardRefusal) in
+        StateWrite<Term?>(.takeOver) { state throws(StoreRefusal) in
             var next = state
             next.endLeadership()
             let term = try next.campaign(process)
@@ -63,7 +63,7 @@ extension StateWrite {
     }
 
     package static func resign(_ process: ControllerProcess, term: Term) -> StateWrite<Void> {
-        StateWrite<Void>(.resign) { state throws(BoardRefusal) in
+        StateWrite<Void>(.resign) { state throws(StoreRefusal) in
             .init(answer: state.resign(process, term: term))
         }
     }
@@ -73,14 +73,14 @@ extension StateWrite {
         by process: ControllerProcess,
         term: Term
     ) -> StateWrite<[JournalRecord]> {
-        StateWrite<[JournalRecord]>(.append(events)) { state throws(BoardRefusal) in
+        StateWrite<[JournalRecord]>(.append(events)) { state throws(StoreRefusal) in
             let records = try state.append(events, by: process, term: term)
             return .init(answer: records, records: records)
         }
     }
 
     package static func cast(_ vote: Vote) -> StateWrite<Void> {
-        StateWrite<Void>(.vote(on: vote.application)) { state throws(BoardRefusal) in
+        StateWrite<Void>(.vote(on: vote.application)) { state throws(StoreRefusal) in
             .init(answer: try state.cast(vote))
         }
     }
@@ -90,25 +90,25 @@ extension StateWrite {
         application: ApplicationID,
         epoch: Epoch
     ) -> StateWrite<VoteSequence> {
-        StateWrite<VoteSequence>(.vote(on: application)) { state throws(BoardRefusal) in
+        StateWrite<VoteSequence>(.vote(on: application)) { state throws(StoreRefusal) in
             .init(answer: try state.withdraw(process, application: application, epoch: epoch))
         }
     }
 
     package static func raiseLeaseTerms(to terms: LeaseTerms) -> StateWrite<Void> {
-        StateWrite<Void>(.raiseLeaseTerms) { state throws(BoardRefusal) in
+        StateWrite<Void>(.raiseLeaseTerms) { state throws(StoreRefusal) in
             .init(answer: state.raiseLeaseTerms(to: terms))
         }
     }
 
     package static func leave(_ handOver: HandOver, by process: ControllerProcess) -> StateWrite<Void> {
-        StateWrite<Void>(.leave) { state throws(BoardRefusal) in .init(answer: try state.leave(handOver, by: process)) }
+        StateWrite<Void>(.leave) { state throws(StoreRefusal) in .init(answer: try state.leave(handOver, by: process)) }
     }
 
     package static func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
         -> StateWrite<Void>
     {
-        StateWrite<Void>(.leave) { state throws(BoardRefusal) in
+        StateWrite<Void>(.leave) { state throws(StoreRefusal) in
             .init(answer: try state.forget(handOver, of: owner, by: process))
         }
     }
@@ -117,7 +117,7 @@ extension StateWrite {
         by process: ControllerProcess,
         before version: ControllerSetVersion
     ) -> StateWrite<Void> {
-        StateWrite<Void>(.recordOldGrantsEnded) { state throws(BoardRefusal) in
+        StateWrite<Void>(.recordOldGrantsEnded) { state throws(StoreRefusal) in
             .init(answer: try state.recordOldGrantsEnded(by: process, before: version))
         }
     }
@@ -126,7 +126,7 @@ extension StateWrite {
         StateWrite<Void>(
             .publish(of: process.controller),
             isOfSession: true
-        ) { state throws(BoardRefusal) in
+        ) { state throws(StoreRefusal) in
             .init(answer: try state.publish(publication, by: process))
         }
     }
@@ -268,7 +268,7 @@ struct StateTransaction: Sendable {
         var entries: [StoredEntry] = []
         for record in decision.records { entries.append(chain.append(try Self.encode(record))) }
         var changes = try image.changes(to: state, adding: entries)
-        if decision.beats { changes[.beat] = try StateImage.encode(StoredBeat(term: state.board.term)) }
+        if decision.beats { changes[.beat] = try StateImage.encode(StoredBeat(term: state.snapshot.term)) }
         if let outside = changes.keys.filter({ !write.scope.mayWrite($0) }).map(\.key).min() {
             throw PortError(.rejected, "a write to etcd would change \(outside), which is outside its scope")
         }

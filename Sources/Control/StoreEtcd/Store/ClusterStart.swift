@@ -21,7 +21,9 @@ struct ClusterStart: Sendable {
                 "etcd has nothing below \(keys.prefix) yet: set etcd.initial_controllers"
             )
         }
-        try await create(CoordinationState(board: Board(controllerSet: .init(version: 1, members: members))))
+        try await create(
+            CoordinationState(snapshot: CoordinationSnapshot(controllerSet: .init(version: 1, members: members)))
+        )
         return try complete(try await read())
     }
 
@@ -48,12 +50,12 @@ struct ClusterStart: Sendable {
         -> [TransactionAct]
     {
         var values: [(Part, Data)] = [
-            (.leadership, try StateImage.encode(StoredLeadership(term: state.board.term))),
+            (.leadership, try StateImage.encode(StoredLeadership(term: state.snapshot.term))),
             (.journalEnd, try StateImage.encode(StoredJournalEnd(end))),
             (.controllers, try StateImage.encode(StoredControllers(state))),
             (.plans, try StateImage.encode(StoredPlans(state))),
         ]
-        for (id, application) in state.board.applications.sorted(by: { $0.key < $1.key }) {
+        for (id, application) in state.snapshot.applications.sorted(by: { $0.key < $1.key }) {
             values.append((.application(id), try StateImage.encode(application)))
         }
         return values.map { TransactionAct(put: PutRequest(key: keys.key($0.0), value: $0.1)) }

@@ -160,8 +160,8 @@ extension EtcdCoordinationStore {
     ///
     /// - Throws: ``PortError`` `.damaged` when the journal cannot be trusted.
     private func copyJournal() async throws {
-        for await board in boards() {
-            while try await !hasCopied(board.position) {
+        for await snapshot in boards() {
+            while try await !hasCopied(snapshot.position) {
                 try await time.sleep(until: time.now.instant + .seconds(1))
             }
         }
@@ -213,14 +213,14 @@ extension EtcdCoordinationStore {
 
     private func isLed(by state: CoordinationState) -> Bool {
         guard let process = warm.withLock({ $0.process }) else { return false }
-        return state.board.leader == process.controller && state.leadingProcess == process.process
+        return state.snapshot.leader == process.controller && state.leadingProcess == process.process
     }
 
     /// Takes records out that every controller of the set has copied.
     ///
     /// - Returns: the last record that is out.
     private func trim(_ image: StateImage, from trimmed: UInt64) async throws(PortError) -> UInt64 {
-        let members = image.state.board.controllerSet.everyone
+        let members = image.state.snapshot.controllerSet.everyone
         let held = members.map { image.copies[$0]?.rawValue ?? 0 }.min() ?? 0
         let end = image.journalEnd.position.rawValue
         let last = min(held, end > bounds.recordsKept ? end - bounds.recordsKept : 0)

@@ -41,7 +41,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
     let logger: Logger
     private let leaderSilence: Duration
     let bounds: EtcdBounds
-    let feed: BoardFeed
+    let feed: SnapshotFeed
     let warm: Mutex<Warm>
     let controller: ControllerID
     private let instance: String?
@@ -94,7 +94,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
         self.leaderSilence = leaderSilence
         self.bounds = bounds
         let (nothing, now) = (StateImage(), time.now.instant)
-        feed = BoardFeed(nothing.state.board)
+        feed = SnapshotFeed(nothing.state.snapshot)
         warm = Mutex(Warm(image: nothing, sign: LeaderSign(nothing, at: now), heardAt: now))
     }
 
@@ -111,7 +111,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
             warm.image = image
             warm.sign = sign
             warm.isOpen = true
-            feed.tell(image.state.board)
+            feed.tell(image.state.snapshot)
         }
     }
 
@@ -129,7 +129,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
         client.close()
     }
 
-    package func boards() -> AsyncStream<Board> { feed.boards() }
+    package func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
 
     package var upkeep: StoreUpkeep? { warm.withLock { $0.upkeep } }
 
@@ -192,7 +192,7 @@ extension EtcdCoordinationStore {
         /// A condition did not hold. The state as it was then, and whether an earlier sending of the same may be why.
         case lost(StateImage, mayBeDone: Bool)
         /// The rules refuse it on the image.
-        case refused(BoardRefusal)
+        case refused(StoreRefusal)
     }
 
     /// Decides on an image and does it, if all that the decision may depend on is still so.
@@ -203,7 +203,7 @@ extension EtcdCoordinationStore {
     ) async throws(PortError) -> Attempt<Answer> {
         var state = image.state
         let decision: StateWrite<Answer>.Decision
-        do throws(BoardRefusal) { decision = try write.decide(&state) } catch { return .refused(error) }
+        do throws(StoreRefusal) { decision = try write.decide(&state) } catch { return .refused(error) }
         let transaction = try StateTransaction(
             write,
             decision,
@@ -306,7 +306,7 @@ extension EtcdCoordinationStore {
                 try change(&warm.image)
                 warm.sign.look(at: warm.image, now)
                 warm.heardAt = max(warm.heardAt, now)
-                feed.tell(warm.image.state.board)
+                feed.tell(warm.image.state.snapshot)
             } catch {
                 warm.damage = error
             }
@@ -328,7 +328,7 @@ extension EtcdCoordinationStore {
         warm.withLock { $0.process = done.answer }
         return Registration(
             process: done.answer,
-            board: state.board,
+            snapshot: state.snapshot,
             longestTerms: state.longestTerms
         )
     }
@@ -339,10 +339,10 @@ extension EtcdCoordinationStore {
         guard let instance else { return }
         let end = time.now.instant + .seconds(EtcdSession.seconds * 3)
         while true {
-            let board = try await readState().state.board
-            guard let online = board.publications[controller]?.instance, online != instance else { return }
+            let snapshot = try await readState().state.snapshot
+            guard let online = snapshot.publications[controller]?.instance, online != instance else { return }
             guard time.now.instant < end else {
-                let place = board.places[controller]?.address.map { " at \($0)" } ?? ""
+                let place = snapshot.places[controller]?.address.map { " at \($0)" } ?? ""
                 throw PortError(
                     .rejected,
                     "two hosts work as controller \(controller), and the other one\(place) is online: stop and disable holdfast-controller "
@@ -421,9 +421,9 @@ extension EtcdCoordinationStore {
     /// Whether another leads, as far as is known, and this process may wait for its turn. What keeps it from that is decided
     /// on what is stored.
     private func isAnotherLeading(_ process: ControllerProcess, _ state: CoordinationState) -> Bool {
-        guard let leader = state.board.leader, leader != process.controller else { return false }
+        guard let leader = state.snapshot.leader, leader != process.controller else { return false }
         return state.processes[process.controller] == process.process
-            && state.board.controllerSet.includes(process.controller)
+            && state.snapshot.controllerSet.includes(process.controller)
     }
 
     /// One try with the known state: if another controller wrote meanwhile, it is alive, or leads. The new state then decides.

@@ -39,8 +39,8 @@ extension StateImage {
     /// Whether this is that state. Controllers without a vote may have registered since; one with a vote takes a new process number
     /// before it does anything, in either store.
     fileprivate func continues(_ single: CoordinationState, endingAt end: JournalChain) -> Bool {
-        let set = single.board.controllerSet
-        return journalEnd == end && state.board.controllerSet == set
+        let set = single.snapshot.controllerSet
+        return journalEnd == end && state.snapshot.controllerSet == set
             && set.members.allSatisfy { state.processes[$0] == single.processes[$0] }
     }
 }

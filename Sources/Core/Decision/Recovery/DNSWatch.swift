@@ -19,7 +19,7 @@ extension Recovery {
         state.openProposal == nil && !cluster.isBeingRecovered(state.plan.application)
     }
 
-    mutating func note(_ sight: DNSSight, of task: DNSTask, isAfterRepair: Bool) {
+    mutating func note(_ sight: DNSObservation, of task: DNSTask, isAfterRepair: Bool) {
         guard isLeader, let state = cluster.applications[task.application], isQuiet(state),
             state.assignment.epoch == task.token.epoch, state.plan.dnsGroup(task.group.id) == task.group
         else { return }
@@ -201,7 +201,7 @@ extension Recovery {
             step.map { "; next: holdfast executions retry \(open.header.id) \($0) --reason …" }
         }
         let message = "DNS \(task.group.id) of \(task.application) is adopted under epoch \(task.token.epoch)"
-        let staying = cluster.applications[task.application].map(watch.recordsThatStay) ?? []
+        let staying = cluster.applications[task.application].map(monitoring.recordsThatStay) ?? []
         answer(request, .done, ([message + (next ?? "")] + staying).joined(separator: "\n"))
     }
 }
@@ -268,7 +268,7 @@ struct DNSWatch: Sendable {
 }
 
 /// How a group of records stands against the committed epoch.
-package enum DNSSight: Hashable, Sendable {
+package enum DNSObservation: Hashable, Sendable {
     case asWanted
     /// They differ, and may be repaired under the committed epoch.
     case drifted([String])

@@ -8,7 +8,7 @@ extension Recovery {
 
     /// - Returns: whether it has begun; if not, what denies it may end at any time.
     mutating func beginTrip(for drill: Drill, of state: ApplicationState) -> Bool {
-        let order = OperatorOrder(by: Self.planner, reason: "drill \(drill.id)", drill: drill.id)
+        let order = Attribution(by: Self.planner, reason: "drill \(drill.id)", drill: drill.id)
         let intent = Intent(application: state.plan.application, cause: .switchover(order))
         let (target, denials) = judge(intent, state)
         guard let target, denials.isEmpty else {
@@ -51,7 +51,7 @@ extension Recovery {
         lookAgain()
         let intent = Intent(application: header.application, cause: cause, target: header.target, preparation: open.id)
         let denials = judge(intent, state).denials.map(\.description)
-        guard !denials.isEmpty, member.hasHeardEverybody(state.plan.detection) else { return }
+        guard !denials.isEmpty, context.hasHeardEverybody(state.plan.detection) else { return }
         advance(open.id, .abortRequested(by: nil, reason: "denied: \(denials.joined(separator: "; "))"))
     }
 
@@ -64,7 +64,7 @@ extension Recovery {
         guard let trip = state.trip, let due = state.tripEndsAt, due <= now.wall, let home = state.plan.home,
             state.openProposal == nil
         else { return }
-        let order = OperatorOrder(by: Self.planner, reason: "the end of drill \(trip.drill)", drill: trip.drill)
+        let order = Attribution(by: Self.planner, reason: "the end of drill \(trip.drill)", drill: trip.drill)
         let intent = Intent(application: application, cause: .failback(order), target: home)
         let denials = judge(intent, state).denials
         guard !denials.isEmpty else {
@@ -106,7 +106,7 @@ extension Recovery {
     mutating func tellOfEndedTrip(of before: ApplicationState, because reason: String) {
         let application = before.plan.application
         guard let drill = before.trip?.drill, cluster.applications[application]?.trip == nil else { return }
-        tellOfCutShort(drill, of: application, because: reason, to: people.channels(for: application))
+        tellOfCutShort(drill, of: application, because: reason, to: alerting.channels(for: application))
     }
 
     /// The application is home again: the trouble of earlier drills is over.
@@ -160,7 +160,7 @@ extension Recovery {
             state.plan.changes(of: planned.drill).map(\.text) + [
                 "answer with: holdfast approve \(question.id), or: holdfast reject \(question.id)"
             ],
-            to: people.channels(for: application)
+            to: alerting.channels(for: application)
         )
     }
 }
@@ -191,7 +191,7 @@ extension Recovery {
         guard denials.isEmpty, isLeader, state.plan.movingScenario(of: planned.drill.id) != nil else {
             return denials
         }
-        let order = OperatorOrder(by: "", reason: "", drill: planned.drill.id)
+        let order = Attribution(by: "", reason: "", drill: planned.drill.id)
         let intent = Intent(application: planned.application, cause: .switchover(order))
         let question = cluster.questions.values.first { $0.isAbout(planned) }
         return judge(intent, state).denials.map(\.description)

@@ -17,7 +17,7 @@ extension Recovery {
         let planned = plannedDrills
         for drill in planned where drill.overdueAt <= now.wall { pageAboutOverdue(drill) }
         // A question about a drill is a record that earlier versions cannot read.
-        if member.olderMember == nil { reviewApprovals(of: planned) }
+        if context.olderMember == nil { reviewApprovals(of: planned) }
         beginDue(among: planned)
     }
 
@@ -41,7 +41,7 @@ extension Recovery {
     }
 
     @discardableResult
-    private mutating func begin(_ drill: Drill, of state: ApplicationState, order: OperatorOrder?) -> ExecutionID? {
+    private mutating func begin(_ drill: Drill, of state: ApplicationState, order: Attribution?) -> ExecutionID? {
         guard let scenario = state.plan.scenario(drill.scenario) else { return nil }
         return start(
             scenario,
@@ -76,10 +76,10 @@ extension Recovery {
             return answer(request, .refused, "a drill runs only while all is well with \(application): \(reasons)")
         }
         guard state.plan.movingScenario(of: id) == nil else {
-            let order = MoveOrder(kind: .switchover, application: application, target: nil, reason: reason)
+            let order = MoveRequest(kind: .switchover, application: application, target: nil, reason: reason)
             return move(order, of: id, for: request, by: name)
         }
-        let order = OperatorOrder(by: name, reason: reason)
+        let order = Attribution(by: name, reason: reason)
         guard let begun = begin(drill, of: state, order: order), let execution = cluster.executions[begun]
         else {
             return answer(request, .refused, "the plan does not have the scenario \(drill.scenario)")
@@ -122,7 +122,7 @@ extension Recovery {
         let readers = plan.communications.channels.filter {
             names.contains($0.id.rawValue) && !plan.communications.isForCustomers($0)
         }
-        return ((wasAsked ? people.channels(for: header.application) : []) + readers).unique
+        return ((wasAsked ? alerting.channels(for: header.application) : []) + readers).unique
     }
 
     mutating func tellOfCutShort(
@@ -262,9 +262,9 @@ extension Recovery {
 
     /// Why a region is not surely healthy: the drill may need any that serves, and so may a recovery in a moment.
     private func doubt(about region: RegionID, _ state: ApplicationState) -> String? {
-        switch watch.commonVerdict(on: region, of: state) {
+        switch monitoring.commonVerdict(on: region, of: state) {
         case .agreed(.healthy):
-            return watch.suspected(region, of: state).map { "\(region) may be \($0.verdict.rawValue)" }
+            return monitoring.suspected(region, of: state).map { "\(region) may be \($0.verdict.rawValue)" }
         case .agreed(let verdict): return "\(region) is \(verdict.rawValue)"
         case .split: return "the controllers do not agree on \(region)"
         case nil: return "too few controllers have a verdict on \(region)"

@@ -17,7 +17,7 @@ extension Recovery {
         epoch: Epoch,
         kind: ExecutionHeader.Kind,
         drill: DrillID? = nil,
-        order: OperatorOrder? = nil,
+        order: Attribution? = nil,
         preparing: FailoverCause? = nil,
         prepared: [PreparedStep]? = nil
     ) -> ExecutionID? {
@@ -59,7 +59,7 @@ extension Recovery {
         let header = execution.state.header
         execution.hookAgents = hookAgents(for: header.application)
         execution.refusedWrites =
-            header.isMove ? watch.refusedWrites(to: header.application, in: header.target, at: now.instant) : nil
+            header.isMove ? monitoring.refusedWrites(to: header.application, in: header.target, at: now.instant) : nil
     }
 
     mutating func wakeExecutions() {
@@ -74,7 +74,7 @@ extension Recovery {
     @discardableResult
     mutating func adopt(_ execution: Execution, _ result: Execution.Outcome) -> String? {
         let records = result.records.map(printed.complete)
-        member.record(records, of: execution)
+        context.record(records, of: execution)
         for effect in result.effects { carryOut(effect, of: execution) }
         if let ending = execution.ending, result.records.contains(where: \.endsExecution) {
             conclude(execution, ending)
@@ -128,7 +128,7 @@ extension Recovery {
                 settle(.execution(alike, header.application), "\(execution.id) has ended")
             }
             let (isWhole, summary) = (ending == .succeeded, promisePostMortem(after: header))
-            let lapses = header.isMove ? cluster.applications[header.application].map(watch.archivingLapses) : nil
+            let lapses = header.isMove ? cluster.applications[header.application].map(monitoring.archivingLapses) : nil
             notifyAbout(
                 header,
                 "\(header.application) runs in \(header.target) (\(execution.id), \(isWhole ? "succeeded" : "but some steps failed"))",
@@ -176,7 +176,7 @@ extension Recovery {
 
     // MARK: Kinds of steps
 
-    private mutating func perform(_ order: StepOrder) {
+    private mutating func perform(_ order: StepRequest) {
         switch order.action.uses.kind {
         case .agent: performHook(order)
         case .activate: activate(order)
@@ -184,7 +184,7 @@ extension Recovery {
         }
     }
 
-    private mutating func inspect(_ order: StepOrder) {
+    private mutating func inspect(_ order: StepRequest) {
         switch order.action.uses.kind {
         case .agent: inspectHook(order)
         case .activate: inspectActivation(order)
@@ -200,7 +200,7 @@ extension Recovery {
         }
     }
 
-    private mutating func activate(_ order: StepOrder) {
+    private mutating func activate(_ order: StepRequest) {
         let assignment = cluster.applications[order.application]?.assignment
         guard assignment?.epoch == order.epoch else {
             let reason = "epoch \(order.epoch) is over; \(assignment?.epoch ?? 0) is committed"
@@ -213,7 +213,7 @@ extension Recovery {
         advance(order.key.execution, .ended(order.key, .succeeded(outputs: [:], summary: summary)))
     }
 
-    private mutating func inspectActivation(_ order: StepOrder) {
+    private mutating func inspectActivation(_ order: StepRequest) {
         let isDone = cluster.applications[order.application]?.assignment.activatedEpoch == order.epoch
         let inspection: Execution.Inspection = isDone ? .done(outputs: [:], summary: "activated") : .notDone
         advance(order.key.execution, .inspected(order.key, inspection))

@@ -3,7 +3,7 @@ import Runbook
 
 // Hooks as steps: choosing an agent, and finding out what became of an order.
 extension Recovery {
-    mutating func performHook(_ order: StepOrder) {
+    mutating func performHook(_ order: StepRequest) {
         guard let hook = hookOrder(order, purpose: .run) else {
             return refuse(order, "the step does not name all that it takes to run it")
         }
@@ -19,17 +19,17 @@ extension Recovery {
     }
 
     /// Only the agent that received the order knows its outcome: the journal names that agent.
-    mutating func inspectHook(_ order: StepOrder) {
+    mutating func inspectHook(_ order: StepRequest) {
         guard let hook = hookOrder(order, purpose: .inspect) else {
             return refuse(order, "the step does not name all that it takes to run it")
         }
         guard let agent = order.agent else { return finish(order.key, .notDone) }
-        hooks.inspections[order.key] = HookDesk.Inspection(
+        hooks.inspections[order.key] = HookDispatcher.Inspection(
             order: order,
             agent: agent,
             deadline: now.instant + Self.inspectionPatience
         )
-        if watch.agents[agent]?.isConnected == true { emit(.send(.hookOrder(hook), to: agent)) }
+        if monitoring.agents[agent]?.isConnected == true { emit(.send(.hookOrder(hook), to: agent)) }
     }
 
     /// An agent whose connection was cut is back within this time. Shorter than an execution's own patience with a look, so
@@ -47,7 +47,7 @@ extension Recovery {
         end(status.key, status.state.tryResult(on: agent))
     }
 
-    private mutating func conclude(_ inspection: HookDesk.Inspection, with status: HookStatus) {
+    private mutating func conclude(_ inspection: HookDispatcher.Inspection, with status: HookStatus) {
         let (key, agent) = (status.key, inspection.agent)
         switch status.state {
         case .succeeded(let outputs): finish(key, .done(outputs: outputs, summary: "done by \(agent)"))
@@ -64,9 +64,9 @@ extension Recovery {
         }
     }
 
-    private func interruption(of inspection: HookDesk.Inspection) -> String {
+    private func interruption(of inspection: HookDispatcher.Inspection) -> String {
         let (agent, ledger) = (inspection.agent, inspection.order.ledger)
-        guard let ledger, watch.agents[agent]?.hello?.ledger != ledger else { return "interrupted on \(agent)" }
+        guard let ledger, monitoring.agents[agent]?.hello?.ledger != ledger else { return "interrupted on \(agent)" }
         return "\(agent) has lost its record of hooks since it received the order, so the outcome is unknown"
     }
 
@@ -89,7 +89,7 @@ extension Recovery {
     mutating func watchHooks() {
         for (key, inspection) in hooks.inspections.sorted(by: { $0.key < $1.key })
         where inspection.deadline <= now.instant {
-            let isConnected = watch.agents[inspection.agent]?.isConnected == true
+            let isConnected = monitoring.agents[inspection.agent]?.isConnected == true
             let silence = isConnected ? "does not answer" : "is not connected"
             let reason = "agent \(inspection.agent), which received the hook, \(silence): only it knows the outcome"
             finish(key, .unreachable(reason: reason))
@@ -105,13 +105,13 @@ extension Recovery {
         advance(key.execution, .ended(key, result))
     }
 
-    private mutating func refuse(_ order: StepOrder, _ reason: String) {
+    private mutating func refuse(_ order: StepRequest, _ reason: String) {
         end(order.key, .refused(reason: reason))
     }
 
-    private func hookOrder(_ order: StepOrder, purpose: HookOrder.Purpose) -> HookOrder? {
-        guard let hook = order.action.hook, order.action.hookRegion != nil, let term = member.term else { return nil }
-        return HookOrder(
+    private func hookOrder(_ order: StepRequest, purpose: HookRequest.Purpose) -> HookRequest? {
+        guard let hook = order.action.hook, order.action.hookRegion != nil, let term = context.term else { return nil }
+        return HookRequest(
             key: order.key,
             purpose: purpose,
             term: term,
@@ -130,7 +130,7 @@ extension Recovery {
     func hookAgents(for application: ApplicationID) -> [HookAgent] {
         guard let plan = cluster.applications[application]?.plan else { return [] }
         let patience = plan.detection.silenceAfter + plan.detection.confirm
-        let agents = watch.agents(of: plan).filter {
+        let agents = monitoring.agents(of: plan).filter {
             !$0.isDrained && ($0.isConnected || $0.isExpected(at: now.instant))
         }
         // The first that has a hook runs it, and the hosts of another application may have one of the same name.
@@ -139,7 +139,7 @@ extension Recovery {
             HookAgent(
                 id: agent.id,
                 region: agent.region,
-                hooks: watch.hooks(of: agent, for: plan).map(Set.init),
+                hooks: monitoring.hooks(of: agent, for: plan).map(Set.init),
                 ledger: agent.hello?.ledger,
                 awaitedUntil: agent.awaitedUntil(patience, at: now.instant)
             )
@@ -147,7 +147,7 @@ extension Recovery {
     }
 }
 
-extension StepOrder {
+extension StepRequest {
     /// The part of the command's environment that the agent does not know by itself.
     fileprivate func hookEnvironment(startedAt: Timestamp?) -> [String: String] {
         var environment = ["source": source.rawValue, "target": target.rawValue, "kind": kind.rawValue]
@@ -160,8 +160,8 @@ extension StepOrder {
     }
 }
 
-extension HookOrder {
-    fileprivate var asking: HookOrder {
+extension HookRequest {
+    fileprivate var asking: HookRequest {
         var order = self
         order.purpose = .inspect
         return order
@@ -185,19 +185,19 @@ extension HookStatus.State {
 }
 
 /// Which agent was given which hook order, and the inspections that wait for agents' answers.
-struct HookDesk: Sendable {
+struct HookDispatcher: Sendable {
     /// The question to an agent what became of its order.
     struct Inspection: Sendable {
-        var order: StepOrder
+        var order: StepRequest
         var agent: AgentID
         /// When the agent counts as gone.
         var deadline: Instant
     }
 
-    private(set) var performing: [HookKey: (agent: AgentID, order: HookOrder)] = [:]
+    private(set) var performing: [HookKey: (agent: AgentID, order: HookRequest)] = [:]
     fileprivate(set) var inspections: [HookKey: Inspection] = [:]
 
-    mutating func gave(_ order: HookOrder, to agent: AgentID) { performing[order.key] = (agent, order) }
+    mutating func gave(_ order: HookRequest, to agent: AgentID) { performing[order.key] = (agent, order) }
     mutating func forget(_ key: HookKey) {
         performing[key] = nil
         inspections[key] = nil
@@ -211,7 +211,7 @@ struct HookDesk: Sendable {
 
     func agent(of key: HookKey) -> AgentID? { performing[key]?.agent }
 
-    func orders(of agent: AgentID) -> [HookOrder] {
+    func orders(of agent: AgentID) -> [HookRequest] {
         performing.values.filter { $0.agent == agent }.map(\.order).sorted { $0.key < $1.key }
     }
 }

@@ -36,7 +36,7 @@ extension Recovery {
         if denials.isEmpty {
             advance(preparation.id, .gatesSeen(denial: nil))
             open(intent, to: target)
-        } else if member.hasHeardEverybody(state.plan.detection) {
+        } else if context.hasHeardEverybody(state.plan.detection) {
             let reasons = denials.map(\.description).joined(separator: "; ")
             advance(preparation.id, .gatesSeen(denial: "denied: \(reasons)"))
         } else {

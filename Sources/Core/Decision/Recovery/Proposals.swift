@@ -17,7 +17,7 @@ extension Recovery {
             cause: intent.cause,
             proof: intent.cause.proof,
             deadline: now.wall + state.plan.detection.proposalDeadline
-                + board.longestWaitForHandOver(of: intent.application),
+                + snapshot.longestWaitForHandOver(of: intent.application),
             preparation: intent.preparation
         )
         endDrill(of: intent.application, because: "\(intent.cause.summary) takes over")
@@ -36,12 +36,12 @@ extension Recovery {
         if redirect(proposal, state) { return }
         let denials = denials(of: proposal, state)
         if !denials.isEmpty {
-            guard member.hasHeardEverybody(state.plan.detection) else { return }
+            guard context.hasHeardEverybody(state.plan.detection) else { return }
             return close(proposal, denials.joined(separator: "; "))
         }
         guard !stopMove(givingWayTo: proposal, state) else { return }
-        let voters = board.voters(for: proposal)
-        let isVoted = board.controllerSet.isMajority(where: voters.contains)
+        let voters = snapshot.voters(for: proposal)
+        let isVoted = snapshot.controllerSet.isMajority(where: voters.contains)
         votedAt[proposal.application] = isVoted ? votedAt[proposal.application] ?? now.instant : nil
         guard isVoted else { return }
         commit(proposal, by: voters)
@@ -74,7 +74,7 @@ extension Recovery {
         let denials = bestTarget(for: intent).denials.map(\.description)
         guard case .scenario(let id, _) = proposal.cause else { return denials }
         let verdicts = state.plan.scenario(id)?.when.verdicts ?? []
-        let isAgreed = board.isAgreed(
+        let isAgreed = snapshot.isAgreed(
             verdicts,
             on: proposal.source,
             of: proposal.application,
@@ -137,7 +137,7 @@ extension Recovery {
         let text = "\(proposal.application) moves to \(proposal.target), and \(cost)"
         let fact = IncidentFact.loss(proposal.application, target: proposal.target, clause: cost)
         record(.incident(.noted(incident.id, [text], facts: [fact])))
-        let (application, channels) = (proposal.application, people.channels(for: proposal.application))
+        let (application, channels) = (proposal.application, alerting.channels(for: proposal.application))
         notify(.note, subject, incident.id, text, [], application: application, to: channels)
     }
 }

@@ -2,45 +2,45 @@ import Domain
 import Runbook
 
 /// What is done, by the leader: triggers, gates, proposals, executions, hooks, DNS and drills.
-struct Recovery: Room {
+struct Recovery: Layer {
     enum Event {
         case electionWon
         case leadershipLost
         /// With the state of the application until then.
         case planReplaced(ApplicationState, by: Plan)
-        case found(Watch.Finding)
+        case found(Monitoring.Finding)
         case stepEnded(HookKey, Execution.TryResult)
         case stepInspected(HookKey, Execution.Inspection)
-        case dnsSeen(DNSTask, DNSSight, isAfterRepair: Bool)
+        case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
         case dnsAdopted(RequestNumber, by: OperatorName, DNSAdoption, failure: String?)
         /// The journal has the present verdicts: what may move is moved.
         case verdictsRecorded
         case leaderTicked
     }
 
-    private(set) var people: People
+    private(set) var alerting: Alerting
     var moves = WantedMoves()
     var executions = ExecutionWakes()
-    var hooks = HookDesk()
+    var hooks = HookDispatcher()
     var printed = PrintedLines()
     var dnsWatch = DNSWatch()
     var obstacleWatch = ObstacleWatch()
     /// Since when each open proposal has had the votes of a majority: its source has taken no writes since.
     var votedAt: [ApplicationID: Instant] = [:]
 
-    var watch: Watch { _read { yield people.watch } }
-    var member: Member {
-        _read { yield people.member }
-        _modify { yield &people.member }
+    var monitoring: Monitoring { _read { yield alerting.monitoring } }
+    var context: ControllerContext {
+        _read { yield alerting.context }
+        _modify { yield &alerting.context }
     }
 
-    init(_ member: Member) { people = People(member) }
+    init(_ context: ControllerContext) { alerting = Alerting(context) }
 
-    mutating func tell(watch event: Watch.Event) -> [Watch.Finding] { people.tell(watch: event) }
-    mutating func tell(people event: People.Event) { people.handle(event) }
+    mutating func tell(monitoring event: Monitoring.Event) -> [Monitoring.Finding] { alerting.tell(monitoring: event) }
+    mutating func tell(alerting event: Alerting.Event) { alerting.handle(event) }
 
     mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
-        people.promisePostMortem(after: recovery)
+        alerting.promisePostMortem(after: recovery)
     }
 
     mutating func handle(_ event: Event) {
@@ -50,7 +50,7 @@ struct Recovery: Room {
             for open in cluster.openExecutions where !isPlanted(.executionsAreNotResumed) { advance(open.id, .resumed) }
         // The next leader begins with what the journal has.
         case .leadershipLost:
-            (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDesk())
+            (moves, executions, hooks) = (WantedMoves(), ExecutionWakes(), HookDispatcher())
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
             votedAt = [:]
         case .planReplaced(let before, let plan):
@@ -70,7 +70,7 @@ struct Recovery: Room {
         }
     }
 
-    private mutating func act(on finding: Watch.Finding) {
+    private mutating func act(on finding: Monitoring.Finding) {
         switch finding {
         case .agentGreeted(let agent):
             askAgainAboutHooks(of: agent)
@@ -87,7 +87,7 @@ struct Recovery: Room {
 
     private mutating func review() {
         // It writes records that a member which waits for its upgrade could not read.
-        if member.olderMember == nil { watchObstacles() }
+        if context.olderMember == nil { watchObstacles() }
         wakeExecutions()
         watchHooks()
         watchDNS()
@@ -120,14 +120,14 @@ struct Recovery: Room {
     }
 }
 
-// All that a recovery may ask of ``People``.
+// All that a recovery may ask of ``Alerting``.
 extension Recovery {
     mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String], facts: [IncidentFact] = []) {
-        people.raise(subject, title, details: details, facts: facts)
+        alerting.raise(subject, title, details: details, facts: facts)
     }
 
     mutating func raiseOnce(_ fact: IncidentFact, about subject: IncidentSubject, _ title: String, details: [String]) {
-        people.raiseOnce(fact, about: subject, title, details: details)
+        alerting.raiseOnce(fact, about: subject, title, details: details)
     }
 
     mutating func raise(
@@ -137,17 +137,17 @@ extension Recovery {
         details: [String],
         fact: IncidentFact? = nil
     ) {
-        people.raise(about: region, of: application, what, details: details, fact: fact)
+        alerting.raise(about: region, of: application, what, details: details, fact: fact)
     }
 
-    mutating func settle(_ subject: IncidentSubject, _ reason: String) { people.settle(subject, reason) }
+    mutating func settle(_ subject: IncidentSubject, _ reason: String) { alerting.settle(subject, reason) }
 
     mutating func put(_ subject: Question.Subject, _ text: String, for state: ApplicationState) {
-        people.put(subject, text, for: state)
+        alerting.put(subject, text, for: state)
     }
 
     mutating func notifyAbout(_ header: ExecutionHeader, _ title: String, details: [String]) {
-        people.notifyAbout(header, title, details: details)
+        alerting.notifyAbout(header, title, details: details)
     }
 
     mutating func notify(
@@ -159,6 +159,6 @@ extension Recovery {
         application: ApplicationID? = nil,
         to channels: [Channel]
     ) {
-        people.notify(severity, subject, incident, title, details, application: application, to: channels)
+        alerting.notify(severity, subject, incident, title, details, application: application, to: channels)
     }
 }

@@ -20,7 +20,7 @@ extension Recovery {
             return declare(state, state.assignment.region, by: "nobody", "the backup says so")
         }
         let subject = IncidentSubject.restored(application)
-        guard cluster.openIncident(about: subject) == nil, let since = member.leadsSince,
+        guard cluster.openIncident(about: subject) == nil, let since = context.leadsSince,
             since + state.plan.detection.silenceAfter <= now.instant
         else { return }
         raise(
@@ -36,7 +36,7 @@ extension Recovery {
         guard let before = state.assignmentOfBackup else {
             return ["the backup does not contain it, but agents know it"]
         }
-        let claims = watch.leases.keepers[state.plan.application]?.claims(above: before.epoch) ?? []
+        let claims = monitoring.leases.keepers[state.plan.application]?.claims(above: before.epoch) ?? []
         let news = claims.map { "agent \($0.agent) knows of epoch \($0.epoch): it was moved after the backup" }
         return ["the backup has it in \(before.region) under epoch \(before.epoch)"] + news
     }
@@ -87,7 +87,7 @@ extension Recovery {
 
     /// The last grants that were left to guardians after the backup are unknown.
     private func longestWait(of state: ApplicationState) -> Duration {
-        max(member.registration.longestTerms.longestHold, state.plan.detection.handOver.longestHold)
+        max(context.registration.longestTerms.longestHold, state.plan.detection.handOver.longestHold)
     }
 
     /// The controllers vote on the answer like on a move: a vote confirms that all grants of the controller's processes from before
@@ -105,7 +105,7 @@ extension Recovery {
             epoch: state.assignment.epoch,
             source: state.assignment.region,
             target: region,
-            cause: .declaration(OperatorOrder(by: name, reason: reason)),
+            cause: .declaration(Attribution(by: name, reason: reason)),
             proof: .confirmationOrWait,
             deadline: now.wall + wait
         )
@@ -119,7 +119,7 @@ extension Recovery {
         if let freeze = cluster.freeze(of: application, at: now.wall) {
             denials.append("frozen by \(freeze.by): \(freeze.reason); holdfast unfreeze first")
         }
-        let claims = watch.leases.keepers[application]?.guardiansAhead ?? []
+        let claims = monitoring.leases.keepers[application]?.guardiansAhead ?? []
         denials += claims.map { claim in
             "agent \(claim.agent) knows epoch \(claim.epoch), which is later than the restore: drain it if it is wrong, or "
                 + "restore again on a machine whose clock is right"

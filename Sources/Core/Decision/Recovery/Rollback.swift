@@ -66,7 +66,7 @@ extension Recovery {
     func bestRollback(of state: ApplicationState) -> Rollback? {
         let possible = state.plan.targets(from: state.assignment.region).compactMap { rollback(to: $0, state) }
         let open = possible.filter { rollback in
-            let cause = FailoverCause.failover(OperatorOrder(by: "", reason: "", overrides: [.oldPrimary]))
+            let cause = FailoverCause.failover(Attribution(by: "", reason: "", overrides: [.oldPrimary]))
             let intent = Intent(
                 application: rollback.application,
                 cause: cause,
@@ -85,7 +85,7 @@ extension Recovery {
         let steps = cluster.openRecovery(of: state.plan.application).flatMap {
             $0.state.header.isMove ? $0.state.steps : nil
         }
-        return (steps ?? []).filter { !$0.isDone }.compactMap { $0.agent.flatMap { watch.agents[$0] } }.contains {
+        return (steps ?? []).filter { !$0.isDone }.compactMap { $0.agent.flatMap { monitoring.agents[$0] } }.contains {
             $0.region == state.assignment.region && $0.isMissing(after: patience, at: now.instant)
         }
     }
@@ -109,7 +109,7 @@ extension Recovery {
     private func hasPrimaryToFollow(_ state: ApplicationState) -> Bool {
         let (region, application) = (state.assignment.region, state.plan.application)
         guard state.verdicts[region] != .unreachable else { return false }
-        let described = heardAgents(in: region, state).flatMap { watch.databases(of: application, on: $0) }
+        let described = heardAgents(in: region, state).flatMap { monitoring.databases(of: application, on: $0) }
         return state.plan.promotedDatabases.allSatisfy { database in
             samples(of: database, in: region, state).contains { $0.figure(.end) != nil && $0.figure(.fenced) != 1 }
                 || described.contains { $0.name.rawValue == database && $0.takesWrites == true }
@@ -123,7 +123,7 @@ extension Recovery {
     }
 
     private func heardAgents(in region: RegionID, _ state: ApplicationState) -> [AgentView] {
-        watch.agents.all(in: region) { $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant) }
+        monitoring.agents.all(in: region) { $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant) }
     }
 
     // MARK: What is lost
@@ -136,7 +136,7 @@ extension Recovery {
         else { return nil }
         let later = moves.filter { $0.header.epoch >= departure.epoch }
         guard let since = later.compactMap(\.startedAt).min() else { return nil }
-        let ended = state.plan.fencing == .lease ? watch.writesEnded(of: state.plan.application) : nil
+        let ended = state.plan.fencing == .lease ? monitoring.writesEnded(of: state.plan.application) : nil
         let lastWrite = ended ?? now.instant + state.plan.longestHold
         guard later.contains(where: { $0.mayHaveLetWritesIn(before: now.wall + (lastWrite - now.instant)) }) else {
             return LossEstimate(loss: .zero, gapBytes: nil, sampleAge: .zero, since: since)

@@ -53,7 +53,8 @@ extension Recovery {
 
     /// The scenario that a verdict on the active region is going to start, unless a gate holds it.
     func comingScenario(on verdict: Verdict, of state: ApplicationState) -> Scenario? {
-        let failing = watch.assessment(of: state.assignment.region, for: state.plan.application)?.failingChecks ?? []
+        let failing =
+            monitoring.assessment(of: state.assignment.region, for: state.plan.application)?.failingChecks ?? []
         return state.plan.scenarios.first { scenario in
             scenario.when.isMet(by: verdict, failing: failing) && state.mayTry(scenario.id, on: verdict)
                 && missingHook(for: scenario, state) == nil && !wasJustOrdered(scenario, state)
@@ -103,11 +104,11 @@ extension Recovery {
     /// The verdict on the active region that a majority of the controllers holds and that starts the scenario.
     private func triggeringVerdict(of scenario: Scenario, _ state: ApplicationState) -> Verdict? {
         let region = state.assignment.region
-        guard case .agreed(let verdict)? = watch.commonVerdict(on: region, of: state),
+        guard case .agreed(let verdict)? = monitoring.commonVerdict(on: region, of: state),
             scenario.when.verdicts.contains(verdict),
             hasStood(scenario.when, on: region, of: state.plan.application, at: now.instant)
         else { return nil }
-        let assessment = watch.assessment(of: region, for: state.plan.application)
+        let assessment = monitoring.assessment(of: region, for: state.plan.application)
         // The verdict stands until recovery is certain; but what was kept waiting must not move a region that has healed since.
         let isOver = assessment.map { $0.hasHealed && $0.verdict != verdict } ?? false
         let hasHealed = isOver && !isAloneInSeeingHealthy(region, state, at: now.instant)
@@ -191,7 +192,7 @@ extension Recovery {
             case .simultaneousFailovers: true
             case .otherExecution: isGivenWay(to: intent, state)
             // The others have reached their verdict a moment before this one.
-            case .targetHealthier: watch.suspected(state.assignment.region, of: state) != nil
+            case .targetHealthier: monitoring.suspected(state.assignment.region, of: state) != nil
             case .coolDown: state.attempts.isPausing
             case .restored, .freeze, .plan, .mode, .targetHealth, .dataLoss, .readiness: false
             }
@@ -212,7 +213,8 @@ extension Recovery {
     /// nothing is moved.
     fileprivate func isAloneInSeeingHealthy(_ region: RegionID, _ state: ApplicationState, at now: Instant) -> Bool {
         let pair = JudgedPair(application: state.plan.application, region: region)
-        guard let judge = watch.verdicts.judges[pair], judge.proven == .healthy, let since = judge.standingSince else {
+        guard let judge = monitoring.verdicts.judges[pair], judge.proven == .healthy, let since = judge.standingSince
+        else {
             return false
         }
         return now - since >= state.plan.detection.confirm
@@ -220,7 +222,7 @@ extension Recovery {
 
     /// How long the verdict on the region has to stand before the trigger starts its scenario; `nil` if it starts at once.
     func delay(of trigger: Trigger, on region: RegionID, of application: ApplicationID) -> Duration? {
-        let mayBeRestarting = watch.assessment(of: region, for: application)?.isFullyHeard == true
+        let mayBeRestarting = monitoring.assessment(of: region, for: application)?.isFullyHeard == true
         return [trigger.standing, mayBeRestarting ? trigger.restartGrace : nil].compactMap(\.self).max()
     }
 
@@ -232,7 +234,7 @@ extension Recovery {
         at now: Instant
     ) -> Bool {
         guard let delay = delay(of: trigger, on: region, of: application) else { return true }
-        guard let judge = watch.verdicts.judges[JudgedPair(application: application, region: region)],
+        guard let judge = monitoring.verdicts.judges[JudgedPair(application: application, region: region)],
             let since = judge.standingSince,
             // The others may have reached their verdict a moment before this controller.
             judge.standing != .healthy || judge.assessment?.verdict == .healthy

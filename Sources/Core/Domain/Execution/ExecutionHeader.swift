@@ -15,7 +15,7 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     /// Which drill of the plan it is, or is part of; `nil` for all others. A move of a drill is `manual`, because it is a real one.
     package var drill: DrillID?
     /// The person who started the drill by hand, or a runbook once more, with the reason.
-    package var order: OperatorOrder?
+    package var order: Attribution?
     /// The epoch under which its steps act on the outside world.
     package var epoch: Epoch
     /// The region it recovers from.
@@ -38,7 +38,7 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
         planVersion: PlanVersion,
         kind: Kind,
         drill: DrillID? = nil,
-        order: OperatorOrder? = nil,
+        order: Attribution? = nil,
         epoch: Epoch,
         source: RegionID,
         target: RegionID,

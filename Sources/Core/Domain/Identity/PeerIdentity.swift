@@ -41,7 +41,7 @@ package enum PeerIdentity: Hashable, Sendable {
 }
 
 /// What people have to see to about the certificate that a peer has shown.
-package enum CertificateTrouble: Hashable, Sendable {
+package enum CertificateFault: Hashable, Sendable {
     /// It is accepted, but not for long.
     case endsSoon(Timestamp)
     case expired(Timestamp)

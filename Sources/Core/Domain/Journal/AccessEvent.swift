@@ -12,11 +12,11 @@ package enum AccessEvent: Hashable, Codable, Sendable {
     case tokenRemoved(name: TokenName, by: OperatorName, reason: String)
     /// An order with an idempotency key was carried out, by the records of the same transaction.
     /// - Parameter answer: what a repetition gets, as JSON.
-    case orderTaken(key: OrderKey, answer: String)
+    case orderTaken(key: IdempotencyKey, answer: String)
 }
 
 /// What tells the repetition of an order from a new one.
-package struct OrderKey: Hashable, Codable, Sendable {
+package struct IdempotencyKey: Hashable, Codable, Sendable {
     /// Each caller has keys of their own.
     package var by: OperatorName
     package var text: String

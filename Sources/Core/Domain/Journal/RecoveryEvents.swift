@@ -151,7 +151,7 @@ extension ExecutionEvent {
 }
 
 extension ExecutionHeader {
-    fileprivate var personsOrder: OperatorOrder? { order ?? preparing?.order }
+    fileprivate var personsOrder: Attribution? { order ?? preparing?.order }
 
     fileprivate var beginning: String {
         let occasion = drill.map { "drill \($0)" } ?? kind.rawValue

@@ -49,16 +49,16 @@ package enum FailoverCause: Hashable, Codable, Sendable {
     /// A scenario of the plan, on a verdict by a majority of controllers.
     case scenario(ScenarioID, verdict: Verdict)
     /// An operator's order after a failure.
-    case failover(OperatorOrder)
+    case failover(Attribution)
     /// An operator's planned move.
-    case switchover(OperatorOrder)
+    case switchover(Attribution)
     /// An operator's move back to the home region.
-    case failback(OperatorOrder)
+    case failback(Attribution)
     /// An operator's word on where an application is active, after a restore. Nothing is moved by it (rule 8).
-    case declaration(OperatorOrder)
+    case declaration(Attribution)
 
     /// The order behind it, if a person gave one.
-    package var order: OperatorOrder? {
+    package var order: Attribution? {
         switch self {
         case .scenario: nil
         case .failover(let order), .switchover(let order), .failback(let order), .declaration(let order): order
@@ -81,7 +81,7 @@ package enum FailoverCause: Hashable, Codable, Sendable {
 }
 
 /// The person who ordered it, the reason, and the risks that this person accepts.
-package struct OperatorOrder: Hashable, Codable, Sendable {
+package struct Attribution: Hashable, Codable, Sendable {
     package var by: OperatorName
     package var reason: String
     /// The drill that the move is part of; `nil` for all others. Nobody accepts risks for a drill.

@@ -2,7 +2,7 @@
 package enum ControllerMessage: Hashable, Sendable {
     case ack(ReportAck)
     case assignment(CheckAssignment)
-    case hookOrder(HookOrder)
+    case hookOrder(HookRequest)
     case hookStop(HookKey)
     case refusal(Refusal)
 }

@@ -13,7 +13,7 @@ package struct HookKey: Hashable, Codable, Sendable {
 }
 
 /// An order to an agent to run one of its own hooks. It can never make a host run anything else.
-package struct HookOrder: Hashable, Sendable {
+package struct HookRequest: Hashable, Sendable {
     package enum Purpose: String, Hashable, Codable, Sendable {
         case run
         /// Only say what became of it: nothing is started but the hook's own `inspect` command.

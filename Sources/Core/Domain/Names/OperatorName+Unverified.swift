@@ -1,13 +1,11 @@
-import Domain
-
 extension OperatorName {
     /// A name that no certificate proves, without what would confuse a terminal; `nil` if nothing is left.
-    package init?(told text: String) {
+    package init?(unverified text: String) {
         let letters = String(text.unicodeScalars.filter { $0.properties.generalCategory != .control })
-        let name = String(letters.trimmingPrefix { $0.isWhitespace }).shortened(to: Self.longestTold)
+        let name = String(letters.trimmingPrefix { $0.isWhitespace }).shortened(to: Self.longestUnverified)
         guard !name.isEmpty else { return nil }
         self.init(name)
     }
 
-    private static let longestTold = 100
+    private static let longestUnverified = 100
 }

@@ -67,7 +67,7 @@ extension Metrics {
         gauge("certificate_expiry_timestamp_seconds", "When a certificate ends.", ["certificate": certificate], seconds)
     }
 
-    package mutating func add(_ supplies: [Supply]) {
+    package mutating func add(_ supplies: [HostResource]) {
         for supply in supplies {
             let labels: Labels = ["supply": supply.subject]
             gauge(

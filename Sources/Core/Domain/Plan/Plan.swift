@@ -158,7 +158,7 @@ package struct Detection: Hashable, Codable, Sendable {
 /// The promises of a grant and the duties of a fence.
 package struct LeaseTerms: Hashable, Codable, Sendable {
     /// A lease is promised to the fence, and to a successor of the agent's process, only for this long at a time. So a controller that has
-    /// replaced a long grant by a shorter one need not ask whether they know (``LeaseKeeper/left(_:after:at:)``).
+    /// replaced a long grant by a shorter one need not ask whether they know (``LeaseGrantor/left(_:after:at:)``).
     package static let longestPromise = Duration.seconds(15)
 
     /// How long a grant lasts, from the sending of the report it answers.

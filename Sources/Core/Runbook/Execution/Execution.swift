@@ -121,10 +121,10 @@ extension Execution {
     /// What is to be carried out once the records of the same outcome are committed. Answers come back as events.
     package enum Effect: Hashable, Sendable {
         /// Do it, under the order's key; answered by ``Event/ended(_:_:)``.
-        case perform(StepOrder)
+        case perform(StepRequest)
         /// Look what became of it, doing nothing; answered by ``Event/inspected(_:_:)``. An order to perform it that is still
         /// on its way, from this leader or an earlier one, must find itself refused after the answer `notDone`.
-        case inspect(StepOrder)
+        case inspect(StepRequest)
         /// End what runs under this key, as far as it can be ended. Not answered by itself.
         case stop(HookKey)
         /// Put the question to people. Repeated after a crash: the same question has the same name.

@@ -108,7 +108,7 @@ extension ExecutionPass {
 extension ExecutionPass {
     /// Asks people, for a step that `uses: approval`. The question's name is made of the try's, so that asking again after a
     /// crash asks the same one.
-    mutating func ask(_ order: StepOrder, deadline: Instant) {
+    mutating func ask(_ order: StepRequest, deadline: Instant) {
         let key = order.key
         let question = Question(
             id: QuestionID("\(key.execution)-\(key.step)-\(key.attempt)"),

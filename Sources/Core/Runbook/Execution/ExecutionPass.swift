@@ -126,11 +126,11 @@ extension ExecutionPass {
 
     /// The order that this try is, filled in. The same state always gives the same order, so that a new leader inspects
     /// exactly what the last one ordered.
-    func stepOrder(of progress: StepProgress, attempt: Int, isCompensation: Bool) throws(Unfit) -> StepOrder {
+    func stepOrder(of progress: StepProgress, attempt: Int, isCompensation: Bool) throws(Unfit) -> StepRequest {
         let action = isCompensation ? progress.step.compensation : progress.step.action
         guard let action else { throw Unfit(reason: "it has nothing that undoes it") }
         do {
-            return StepOrder(
+            return StepRequest(
                 key: HookKey(execution: header.id, step: progress.step.id, attempt: attempt),
                 isCompensation: isCompensation,
                 action: try action.rendered(in: scope),
@@ -177,7 +177,7 @@ struct Unfit: Error {
     let reason: String
 }
 
-extension StepOrder {
+extension StepRequest {
     var isApproval: Bool { action.uses.kind == .approval }
 }
 
@@ -360,7 +360,7 @@ extension ExecutionPass {
         }
     }
 
-    private mutating func resumeQuestion(_ order: StepOrder, _ progress: StepProgress, deadline: Instant) {
+    private mutating func resumeQuestion(_ order: StepRequest, _ progress: StepProgress, deadline: Instant) {
         switch progress.approval {
         case .asked(let question)?:
             execution.watches[progress.step.id] = Watch(order: order, mode: .asking, deadline: deadline)
@@ -374,7 +374,7 @@ extension ExecutionPass {
 
     /// What is left of the try's time by the wall clock, which may have jumped: between nothing and all of it. An aborted
     /// execution was told to hurry.
-    private func deadline(of track: Track, _ order: StepOrder) -> Instant {
+    private func deadline(of track: Track, _ order: StepRequest) -> Instant {
         let longest = state.isAborting && !order.isApproval ? min(order.timeout, Watch.longestStop) : order.timeout
         let passed = track.since.map { max(.zero, now.wall - $0) } ?? .zero
         return now.instant.advanced(by: max(.zero, longest - passed))

@@ -35,7 +35,7 @@ extension ParameterDefinition {
     /// Logs why it cannot be set, if that is known already. Nothing waits for that: a disk may hang, and the agent must
     /// start all the same.
     package func reportDefect(of name: ParameterName, to log: Logger) {
-        OwnThread.start {
+        DedicatedThread.start {
             guard let defect = defect() else { return }
             log.error("parameter cannot be set", metadata: ["parameter": "\(name)", "reason": "\(defect)"])
         }

@@ -170,7 +170,7 @@ extension ContentManifest.Entry {
 struct ManifestWriting: ServiceWork {
     let content: ContentClient
     let manifest: ContentManifest
-    let order: ServiceOrder
+    let order: ServiceRequest
 
     func run() async throws(PortError) {
         do throws(AWSFailure) {

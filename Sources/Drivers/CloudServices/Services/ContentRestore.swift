@@ -7,14 +7,14 @@ import Ports
 /// the one before has left.
 struct ContentRestore: ServiceWork {
     private let client: ContentClient
-    private let order: ServiceOrder
+    private let order: ServiceRequest
     private let manifest: ContentManifest
     private let acls: ObjectACLs
     /// When the objects were right; `nil` where the manifest says which were.
     private let moment: Timestamp?
 
     /// - Throws: ``PortError/Code/rejected`` for a moment that cannot be read.
-    init(of client: ContentClient, _ manifest: ContentManifest, by order: ServiceOrder) throws(PortError) {
+    init(of client: ContentClient, _ manifest: ContentManifest, by order: ServiceRequest) throws(PortError) {
         self.client = client
         self.manifest = manifest
         self.order = order
@@ -182,7 +182,7 @@ struct ContentRestore: ServiceWork {
     }
 }
 
-extension ServiceOrder {
+extension ServiceRequest {
     /// When everything was still right.
     fileprivate var moment: Timestamp {
         get throws(PortError) {

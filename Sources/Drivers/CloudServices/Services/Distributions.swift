@@ -29,9 +29,9 @@ struct DistributionClient: Sendable {
 /// Makes CloudFront drop its copies, and waits until every edge location has.
 struct Invalidation: ServiceWork {
     private let client: DistributionClient
-    private let order: ServiceOrder
+    private let order: ServiceRequest
 
-    init(of id: String, at service: AWSServiceDefinition, by order: ServiceOrder) {
+    init(of id: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
         client = DistributionClient(of: id, at: service)
         self.order = order
     }
@@ -77,9 +77,9 @@ struct Invalidation: ServiceWork {
 /// Has a distribution of CloudFront take a name over from the one that answers to it, and waits until every edge location knows.
 struct AliasMove: ServiceWork {
     private let client: DistributionClient
-    private let order: ServiceOrder
+    private let order: ServiceRequest
 
-    init(to id: String, at service: AWSServiceDefinition, by order: ServiceOrder) {
+    init(to id: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
         client = DistributionClient(of: id, at: service)
         self.order = order
     }

@@ -9,9 +9,9 @@ import Ports
 struct FunctionRestart: ServiceWork {
     private let function: LambdaFunction
     private let client: AWSClient
-    private let order: ServiceOrder
+    private let order: ServiceRequest
 
-    init(of name: String, at service: AWSServiceDefinition, by order: ServiceOrder) {
+    init(of name: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
         function = LambdaFunction(name, in: service.regionCode, endpoint: service.origin)
         client = service.makeClient(of: "lambda", over: WebClient())
         self.order = order
@@ -98,9 +98,9 @@ struct FunctionRollback: ServiceWork {
     private let function: LambdaFunction
     private let alias: String
     private let client: AWSClient
-    private let order: ServiceOrder
+    private let order: ServiceRequest
 
-    init(of name: String, alias: String, at service: AWSServiceDefinition, by order: ServiceOrder) {
+    init(of name: String, alias: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
         function = LambdaFunction(name, in: service.regionCode, endpoint: service.origin)
         self.alias = alias
         client = service.makeClient(of: "lambda", over: WebClient())

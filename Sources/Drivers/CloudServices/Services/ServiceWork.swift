@@ -25,7 +25,7 @@ extension ServiceDefinition {
     ///   - order: on whose behalf, and how.
     /// - Returns: the work, ready to be done.
     /// - Throws: ``PortError/Code/rejected`` when this service does not have that action.
-    package func work(_ action: ServiceAction, by order: ServiceOrder) throws(PortError) -> any ServiceWork {
+    package func work(_ action: ServiceAction, by order: ServiceRequest) throws(PortError) -> any ServiceWork {
         guard actions.contains(action) else { throw PortError(.rejected, "\(order.service): \(remedy(for: action))") }
         if let lambda {
             if let alias = lambda.own.alias {
@@ -75,7 +75,7 @@ extension ServiceDefinition {
 }
 
 /// On whose behalf an action is carried out, and how.
-package struct ServiceOrder: Sendable {
+package struct ServiceRequest: Sendable {
     package let service: ServiceName
     /// All tries of one step have the same, and no other step has it. By hand each run has its own.
     let mark: String
@@ -118,9 +118,9 @@ package struct ServiceOrder: Sendable {
 /// Restarts a unit of systemd on this host.
 struct UnitRestart: ServiceWork {
     private let unit: String
-    private let order: ServiceOrder
+    private let order: ServiceRequest
 
-    init(of unit: String, by order: ServiceOrder) {
+    init(of unit: String, by order: ServiceRequest) {
         self.unit = unit
         self.order = order
     }

@@ -12,7 +12,7 @@ protocol BackupStore: Sendable {
     var description: String { get }
 
     /// What is there now, or why that is unknown. It always returns in time.
-    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupSight, BackupTrouble>
+    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault>
 
     /// Where programs of this host can read the backup; `nil` where it must be fetched first.
     func path(of backup: Backup) -> String?
@@ -44,7 +44,7 @@ struct ReadableBackup: Hashable {
 }
 
 /// Why backups cannot be judged.
-package struct BackupTrouble: Error, Hashable {
+package struct BackupFault: Error, Hashable {
     package var message: String
     /// The agent may not or cannot look, which says nothing about the backups.
     package var isOurs: Bool
@@ -70,7 +70,7 @@ extension BackupDefinition {
 }
 
 /// Looks at the backups that agent.yaml defines.
-package struct BackupLooks: Sendable {
+package struct BackupInspector: Sendable {
     private enum Place {
         case store(any BackupStore)
         case instance(SideBySide<RDSBackupDefinition, AWSServiceDefinition>)
@@ -90,7 +90,7 @@ package struct BackupLooks: Sendable {
         _ name: BackupName,
         by limits: BackupLimits,
         within limit: Duration
-    ) async -> Result<BackupJudgement, BackupTrouble> {
+    ) async -> Result<BackupJudgement, BackupFault> {
         switch places[name] {
         case .store(let store):
             let now = clock.wall
@@ -98,7 +98,7 @@ package struct BackupLooks: Sendable {
         case .instance(let definition):
             return await RDSBackups(definition, over: web, within: limit).judge(by: limits, on: clock)
         case nil:
-            return .failure(BackupTrouble(message: "agent.yaml on this host defines no backups \(name)", isOurs: true))
+            return .failure(BackupFault(message: "agent.yaml on this host defines no backups \(name)", isOurs: true))
         }
     }
 }
@@ -113,7 +113,7 @@ package struct BackupJudgement: Hashable, Sendable {
 }
 
 extension BackupJudgement {
-    fileprivate init(_ sight: BackupSight, by limits: BackupLimits, at now: Timestamp) {
+    fileprivate init(_ sight: BackupInventory, by limits: BackupLimits, at now: Timestamp) {
         self.init(
             complaints: sight.complaints(by: limits, at: now),
             summary: sight.summary(at: now),

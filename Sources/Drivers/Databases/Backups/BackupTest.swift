@@ -38,8 +38,8 @@ package struct BackupTest: Sendable {
 
     /// - Throws: ``PortError/Code/rejected``, with the reason why the backup is unusable or could not be tested.
     package func run() async throws(PortError) {
-        let sight: BackupSight
-        do throws(BackupTrouble) {
+        let sight: BackupInventory
+        do throws(BackupFault) {
             sight = try await store.look(at: clock.wall, within: CommandLimits.day).get()
         } catch {
             throw PortError(.rejected, error.message)
@@ -60,7 +60,7 @@ package struct BackupTest: Sendable {
     }
 
     /// Why no entry is a complete backup.
-    private func reason(for sight: BackupSight) -> String {
+    private func reason(for sight: BackupInventory) -> String {
         if let last = sight.unfinished.max() {
             return
                 "\(last) is still changing, cannot be read at once, or lacks the \(BackupManifest.name) that comes last"
@@ -107,7 +107,7 @@ package struct BackupTest: Sendable {
             try await server.run { () async throws(PortError) in
                 print("::output took=\((clock.instant - start).text)")
                 let restored = RestoredServer(in: scratch, database: definition.queried, superuser: definition.owner)
-                let asked = await OwnThread.run { ask(restored, after: last) }
+                let asked = await DedicatedThread.run { ask(restored, after: last) }
                 let reaches = max(backup.begin, try asked.get() ?? backup.begin)
                 print("::output reaches=\(reaches)")
                 print("restored in \((clock.instant - start).rough), with all transactions up to \(reaches)")
@@ -181,7 +181,7 @@ package struct BackupTest: Sendable {
         }
         defer { lock.release() }
         try await clear(scratch, owner)
-        let room = FreeRoom(path: parent)
+        let room = FreeSpace(path: parent)
         // Fetched files are there twice.
         try room.require(store.path(of: backup) == nil ? backup.bytes * 2 : backup.bytes)
         try await owner.run(["mkdir", "-m", "700", scratch])
@@ -200,7 +200,7 @@ package struct BackupTest: Sendable {
     private func clear(_ store: String, _ owner: OwnerPrograms) async throws(PortError) {
         for _ in 1..<Self.clearings {
             if (try? await owner.run(["rm", "-rf", store])) != nil { return }
-            await OwnThread.pause(.seconds(1))
+            await DedicatedThread.pause(.seconds(1))
         }
         try await owner.run(["rm", "-rf", store])
     }
@@ -209,7 +209,7 @@ package struct BackupTest: Sendable {
 }
 
 /// The free space of a shared file system. A tenth of the file system must stay free.
-struct FreeRoom: Sendable {
+struct FreeSpace: Sendable {
     let path: String
 
     /// - Throws: ``PortError/Code/rejected`` when less than that would stay free after so many bytes.

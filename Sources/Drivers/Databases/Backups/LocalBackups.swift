@@ -23,20 +23,20 @@ final class LocalBackups: BackupStore {
     var description: String { directory.directory }
 
     /// It returns in time even where the disk does not answer.
-    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupSight, BackupTrouble> {
+    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
         let before = memory.withLock { memory in
             defer { memory.waitingSince = memory.waitingSince ?? now }
             return memory
         }
-        let silence = BackupTrouble(
+        let silence = BackupFault(
             message: "\(description) has not answered since \(before.waitingSince ?? now)",
             isOurs: false
         )
         guard before.waitingSince == nil else { return .failure(silence) }
-        let answer = OneShot<Result<BackupSight, BackupTrouble>>()
-        OwnThread.start { [self] in
+        let answer = OneShot<Result<BackupInventory, BackupFault>>()
+        DedicatedThread.start { [self] in
             var known = before.known
-            let seen = Result { () throws(BackupTrouble) in try directory.look(at: now, &known) }
+            let seen = Result { () throws(BackupFault) in try directory.look(at: now, &known) }
             memory.withLock { $0 = Memory(known: known) }
             answer.fulfil(seen)
         }
@@ -46,8 +46,8 @@ final class LocalBackups: BackupStore {
 
     /// Cancelled when there is an answer.
     private static func giveUp<Value>(
-        _ answer: OneShot<Result<Value, BackupTrouble>>,
-        _ silence: BackupTrouble,
+        _ answer: OneShot<Result<Value, BackupFault>>,
+        _ silence: BackupFault,
         after limit: Duration
     ) async {
         try? await Task.sleep(for: limit)
@@ -85,9 +85,9 @@ struct BackupDirectory: Sendable {
     ///   - known: what the last look found; replaced by what this one finds.
     /// - Returns: the backups.
     /// - Throws: why the backups cannot be judged.
-    func look(at now: Timestamp, _ known: inout [String: Known]) throws(BackupTrouble) -> BackupSight {
+    func look(at now: Timestamp, _ known: inout [String: Known]) throws(BackupFault) -> BackupInventory {
         let names = try Self.names(in: directory).filter(definition.isMeant)
-        var sight = BackupSight(whole: [], unfinished: [])
+        var sight = BackupInventory(whole: [], unfinished: [])
         var standing: [String: Known] = [:]
         for name in names.sorted() {
             // A link leads to a backup that is counted by its own name, or that is gone.
@@ -133,15 +133,15 @@ struct BackupDirectory: Sendable {
 
     // MARK: The log
 
-    private func log(from backups: [Backup]) throws(BackupTrouble) -> BackupSight.Log? {
+    private func log(from backups: [Backup]) throws(BackupFault) -> BackupInventory.Log? {
         guard let directory = self.log else { return nil }
-        return BackupSight.Log(try archive(in: directory), after: backups) { archive, segment in
+        return BackupInventory.Log(try archive(in: directory), after: backups) { archive, segment in
             FileTree(at: "\(directory)/\(archive.name(of: segment))")?.end
         }
     }
 
     /// The archived log; `nil` while there is none.
-    private func archive(in directory: String) throws(BackupTrouble) -> LogArchive? {
+    private func archive(in directory: String) throws(BackupFault) -> LogArchive? {
         var names = try Self.names(in: directory)
         let segments = names.filter(LogArchive.isSegment).sorted()
         func bytes(_ name: String) -> Int64 { FileTree(at: "\(directory)/\(name)")?.bytes ?? 0 }
@@ -155,17 +155,17 @@ struct BackupDirectory: Sendable {
         }
     }
 
-    private static func names(in directory: String) throws(BackupTrouble) -> [String] {
+    private static func names(in directory: String) throws(BackupFault) -> [String] {
         guard access(directory, R_OK | X_OK) == 0 else {
             let isMissing = errno == ENOENT || errno == ENOTDIR
             let hint = isMissing ? " (is it mounted?)" : ""
-            throw BackupTrouble(
+            throw BackupFault(
                 message: "\(directory) cannot be read: \(errorText(errno))\(hint)",
                 isOurs: errno == EACCES
             )
         }
         do { return try FileManager.default.contentsOfDirectory(atPath: directory) } catch {
-            throw BackupTrouble(message: "\(directory) cannot be read: \(error.systemReason)", isOurs: false)
+            throw BackupFault(message: "\(directory) cannot be read: \(error.systemReason)", isOurs: false)
         }
     }
 }

@@ -140,7 +140,7 @@ package struct RDSBackupTest: Sendable {
         var pace = Pace()
         let start = clock.instant
         while true {
-            let answer = await OwnThread.run { () -> Result<ServerState, PostgresFailure> in
+            let answer = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
                 Result { () throws(PostgresFailure) in
                     try ServerState(of: place.text, writes: false, within: .seconds(10))
                 }
@@ -157,7 +157,7 @@ package struct RDSBackupTest: Sendable {
     private func ask(_ place: ConnectionString) async throws(AWSFailure) {
         for query in queries {
             let answer = OneShot<Result<Bool, PostgresFailure>>()
-            OwnThread.start {
+            DedicatedThread.start {
                 answer.fulfil(
                     Result { () throws(PostgresFailure) in try place.holds(query, within: CommandLimits.day) }
                 )

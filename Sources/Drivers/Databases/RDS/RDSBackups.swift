@@ -33,7 +33,7 @@ struct RDSBackups: Sendable {
     }
 
     /// How they are, or why that is unknown.
-    func judge(by limits: BackupLimits, on clock: SystemTime) async -> Result<BackupJudgement, BackupTrouble> {
+    func judge(by limits: BackupLimits, on clock: SystemTime) async -> Result<BackupJudgement, BackupFault> {
         do throws(AWSFailure) {
             guard let backup = try await newest() else {
                 let remedy = "turn on its automated backups, or copy them here"
@@ -48,7 +48,7 @@ struct RDSBackups: Sendable {
             }
             return .success(BackupJudgement(from: earliest, to: latest, by: limits, at: clock.wall))
         } catch {
-            return .failure(BackupTrouble(message: "RDS does not tell: \(error.message)", isOurs: true))
+            return .failure(BackupFault(message: "RDS does not tell: \(error.message)", isOurs: true))
         }
     }
 }

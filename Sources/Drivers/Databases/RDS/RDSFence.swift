@@ -68,7 +68,7 @@ package struct RDSFence: Sendable {
     }
 
     private static func look(at place: String) async -> Result<LogPosition?, PostgresFailure> {
-        await OwnThread.run { () -> Result<LogPosition?, PostgresFailure> in
+        await DedicatedThread.run { () -> Result<LogPosition?, PostgresFailure> in
             Result { () throws(PostgresFailure) in try TableFence.endOfWrites(at: place, within: .seconds(10)) }
         }
     }

@@ -12,7 +12,7 @@ import PostgreSQL
 package struct RDSPromotion {
     private let definition: RDSDefinition
     private let client: RDSClient
-    private let order: PromotionOrder
+    private let order: PromotionRequest
     /// `nil` where agents cannot log in to it.
     private let place: String?
     private let address: String?
@@ -47,7 +47,7 @@ package struct RDSPromotion {
         self.end = end
         definition = rds.own
         client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
-        order = PromotionOrder(name, for: origin, in: directories)
+        order = PromotionRequest(name, for: origin, in: directories)
         place = database.hasPlace ? try database.place.connectionString(of: name, in: environment) : nil
         address = database.address
         self.print = print
@@ -96,7 +96,7 @@ package struct RDSPromotion {
         guard let end, let place else { return }
         var pace = Pace()
         while true {
-            let answer = await OwnThread.run { () -> Result<ReplicationState, PostgresFailure> in
+            let answer = await DedicatedThread.run { () -> Result<ReplicationState, PostgresFailure> in
                 Result { () throws(PostgresFailure) in try ReplicationState(of: place, within: .seconds(10)) }
             }
             switch answer {
@@ -178,7 +178,7 @@ package struct RDSPromotion {
         guard let place else { return }
         var pace = Pace()
         while true {
-            let answer = await OwnThread.run { () -> Result<ServerState, PostgresFailure> in
+            let answer = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
                 Result { () throws(PostgresFailure) in try ServerState(of: place, writes: true, within: .seconds(10)) }
             }
             switch answer {

@@ -31,14 +31,14 @@ final class BucketBackups: BackupStore {
 
     func path(of backup: Backup) -> String? { nil }
 
-    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupSight, BackupTrouble> {
+    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
         // What was read before the time was up helps the next look.
         var memory = memory.withLock { $0 }
         defer { self.memory.withLock { $0 = memory } }
         do throws(AWSFailure) {
             return .success(try await sight(at: now, &memory, until: clock.instant + limit))
         } catch {
-            return .failure(BackupTrouble(message: "\(description): \(error.message)", isOurs: error.isOurs))
+            return .failure(BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs))
         }
     }
 
@@ -46,8 +46,8 @@ final class BucketBackups: BackupStore {
         at now: Timestamp,
         _ memory: inout Memory,
         until deadline: Instant
-    ) async throws(AWSFailure) -> BackupSight {
-        var sight = BackupSight(whole: [], unfinished: [])
+    ) async throws(AWSFailure) -> BackupInventory {
+        var sight = BackupInventory(whole: [], unfinished: [])
         let entries = try await entries(until: deadline)
         memory.known = memory.known.filter { entries.folders.contains($0.key) }
         // Their objects may have been removed since, or moved to Glacier, so each look checks another one again.
@@ -71,7 +71,7 @@ final class BucketBackups: BackupStore {
         sight.leaveOutBrokenChains()
         guard let log else { return sight }
         try await memory.log.refresh(for: sight.whole.compactMap(\.log), below: log, client, until: deadline)
-        sight.log = BackupSight.Log(memory.log.archive, after: sight.whole) { memory.log.time(of: $1) }
+        sight.log = BackupInventory.Log(memory.log.archive, after: sight.whole) { memory.log.time(of: $1) }
         return sight
     }
 

@@ -74,7 +74,7 @@ extension ServerDefinition {
         of name: DatabaseName,
         at place: String,
         in environment: [String: String]
-    ) async -> SourceTrouble? {
+    ) async -> SourceFault? {
         guard let source, let text = try? source.connectionString(of: name, in: environment) else { return nil }
         let key = "databases.\(name).server.\(sourceKey)"
         let others: ConnectionString
@@ -83,7 +83,7 @@ extension ServerDefinition {
         }
         // Of several, only one may be meant.
         guard others.servers.count == 1 else { return nil }
-        let isSame = await OwnThread.run {
+        let isSame = await DedicatedThread.run {
             // A name may lead to the server that takes writes at the moment.
             guard others.hasAddress, let own = try? ServerState.start(of: place, within: .seconds(2)) else {
                 return false
@@ -93,7 +93,7 @@ extension ServerDefinition {
         guard !isSame else { return .mistake("\(key) leads to this server itself, and must lead to the other one") }
         let files = ServerFiles(self, within: .seconds(30)) { _ in }
         guard let refusal = await files.refusal(by: others) else { return await Self.missingRights(at: others, key) }
-        func shutOut(_ words: some StringProtocol) -> SourceTrouble {
+        func shutOut(_ words: some StringProtocol) -> SourceFault {
             .mistake("\(key): the other server does not let this one in: \(words)\(others.noteOnAddress)")
         }
         // It may have been asked twice, with encryption and without.
@@ -121,19 +121,19 @@ extension ServerDefinition {
     }
 
     /// A standby has one of them already, so nothing is in the way of a failover to it.
-    private static func lackOfSenders(for place: String, _ key: String) async -> SourceTrouble {
+    private static func lackOfSenders(for place: String, _ key: String) async -> SourceFault {
         let text = """
             \(key): the other server has no connection for replication left, and a rejoin needs two: \
             raise max_wal_senders, first on the standby, and restart
             """
-        let isFollowing = await OwnThread.run {
+        let isFollowing = await DedicatedThread.run {
             (try? ServerState.isFollowing(at: place, within: .seconds(2))) ?? false
         }
         return isFollowing ? .silence(text) : .mistake(text)
     }
 
     private static func failure(toLogInAt others: ConnectionString) async -> PostgresFailure? {
-        await OwnThread.run { () -> PostgresFailure? in
+        await DedicatedThread.run { () -> PostgresFailure? in
             do throws(PostgresFailure) { try ReplicationSource.logIn(at: others, within: .seconds(5)) } catch {
                 return error
             }
@@ -142,8 +142,8 @@ extension ServerDefinition {
     }
 
     /// Replication needs none of them, so they are missed only in a rejoin.
-    private static func missingRights(at others: ConnectionString, _ key: String) async -> SourceTrouble? {
-        let denied = await OwnThread.run { () -> [String] in
+    private static func missingRights(at others: ConnectionString, _ key: String) async -> SourceFault? {
+        let denied = await DedicatedThread.run { () -> [String] in
             (try? ReplicationSource.deniedFunctions(at: others, within: .seconds(5))) ?? []
         }
         guard !denied.isEmpty else { return nil }
@@ -153,7 +153,7 @@ extension ServerDefinition {
 }
 
 /// What keeps a server from following another one.
-package enum SourceTrouble: Sendable {
+package enum SourceFault: Sendable {
     /// It stays until a person corrects something.
     case mistake(String)
     /// It can follow, and cannot rejoin.

@@ -8,7 +8,7 @@ import PostgreSQL
 /// First it changes the settings, so that the server is read-only after any start. Then it stops the server with all
 /// its processes. So there is no state in between, and the fence can be interrupted at any moment and run again.
 package struct DatabaseFence {
-    private let order: ServerOrder
+    private let order: ServerOperation
     private let stops: Bool
     private let files: ServerFiles
     private let processes: ServerProcesses
@@ -16,7 +16,7 @@ package struct DatabaseFence {
     /// - Parameters:
     ///   - order: the server, and on whose behalf it is fenced.
     ///   - stops: whether the server is left stopped.
-    package init(_ order: ServerOrder, stops: Bool) {
+    package init(_ order: ServerOperation, stops: Bool) {
         self.order = order
         self.stops = stops
         files = order.files(within: Self.longestProgram)

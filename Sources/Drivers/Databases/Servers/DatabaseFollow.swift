@@ -5,11 +5,11 @@ import PostgreSQL
 /// Lets the standby of this host follow the server that takes writes now, without copying anything, and prints its
 /// results as hooks do.
 package struct DatabaseFollow {
-    private let order: ServerOrder
+    private let order: ServerOperation
     private let files: ServerFiles
 
     /// - Throws: ``PortError/Code/rejected`` when the agent's file does not say where the other server is.
-    package init(_ order: ServerOrder) throws(PortError) {
+    package init(_ order: ServerOperation) throws(PortError) {
         self.order = order
         _ = try order.others()
         files = order.files()

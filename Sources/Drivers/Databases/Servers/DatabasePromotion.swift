@@ -12,8 +12,8 @@ package struct DatabasePromotion {
     /// `nil` where agent.yaml does not say how to restart the server.
     private let preparation: StandbyPreparation?
     /// For a rollback, where agent.yaml says how to restart the server.
-    private let oldPrimary: ServerOrder?
-    private let order: PromotionOrder
+    private let oldPrimary: ServerOperation?
+    private let order: PromotionRequest
     private let place: String
     private let address: String?
     private let end: LogPosition?
@@ -39,7 +39,7 @@ package struct DatabasePromotion {
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
         let place = try database.place.connectionString(of: name, in: environment)
-        let order = PromotionOrder(name, for: origin, in: directories)
+        let order = PromotionRequest(name, for: origin, in: directories)
         // When a region is lost, its writes end with its lease, regardless of what the server reports. A spare's source
         // is under the same lease.
         let isPlanned = end != nil || origin?.isInPlace == true
@@ -59,7 +59,7 @@ package struct DatabasePromotion {
         self.preparation = preparation
         oldPrimary =
             order.isRollback && database.server != nil
-            ? try ServerOrder(
+            ? try ServerOperation(
                 on: database,
                 named: name,
                 for: origin,
@@ -185,7 +185,7 @@ package struct DatabasePromotion {
 }
 
 /// On whose behalf a database was last ordered to be promoted, as stored on the agent's disk.
-struct PromotionOrder: Sendable {
+struct PromotionRequest: Sendable {
     private let path: String
     /// Where it goes when that disk is full: a failover must not depend on room there.
     private let fallback: String
@@ -272,7 +272,7 @@ actor StandbyPreparation {
     /// (PostgreSQL 15, 27.4.3).
     private func raiseSettings() async throws(PortError) -> Bool {
         guard let least = try? await files.control().leastSettings,
-            let own = try? ReplayObstacles(of: place, within: ServerOrder.patience).settings
+            let own = try? ReplayObstacles(of: place, within: ServerOperation.patience).settings
         else { return false }
         let isLower = least.contains { name, value in own[name].map { $0 < value } ?? false }
         if isLower { try await restart(with: least) }
@@ -298,7 +298,8 @@ actor StandbyPreparation {
 
     /// A new `max_standby_streaming_delay` would not help: the replay reads its settings only when it goes on.
     private func endSessions() {
-        guard let sessions = try? ReplayObstacles(of: place, within: ServerOrder.patience).sessions, !sessions.isEmpty
+        guard let sessions = try? ReplayObstacles(of: place, within: ServerOperation.patience).sessions,
+            !sessions.isEmpty
         else { return }
         let count = ServerProcesses(data: files.data).end(sessions: sessions)
         endedSessions += count

@@ -16,7 +16,7 @@ package struct DatabaseRejoin {
         case copy
     }
 
-    private let order: ServerOrder
+    private let order: ServerOperation
     private let files: ServerFiles
     private let answer: String?
 
@@ -24,7 +24,7 @@ package struct DatabaseRejoin {
     ///   - order: the server, and on whose behalf.
     ///   - answer: how much exists only here, as a person has read it in a refusal; `nil` for a first try.
     /// - Throws: ``PortError/Code/rejected`` when the agent's file does not say where the other server is.
-    package init(_ order: ServerOrder, keeping answer: String? = nil) throws(PortError) {
+    package init(_ order: ServerOperation, keeping answer: String? = nil) throws(PortError) {
         self.order = order
         self.answer = answer
         _ = try order.others()
@@ -97,7 +97,7 @@ package struct DatabaseRejoin {
         }
     }
 
-    private func refusal(toReplace lone: LoneWrites) -> RejoinRefusal? {
+    private func refusal(toReplace lone: DivergedTransactions) -> RejoinRefusal? {
         guard let needed = lone.answer, needed != answer else { return nil }
         let news = answer.map { " (not \($0))" } ?? ""
         return RejoinRefusal(reason: lone.summary + news, answer: needed)
@@ -106,7 +106,7 @@ package struct DatabaseRejoin {
     /// Stops a server that is to be replaced. If it is started from now on, it takes no writes.
     ///
     /// - Returns: whether it may have got more until now.
-    private func endWrites(_ lone: LoneWrites) async throws(PortError) -> Bool {
+    private func endWrites(_ lone: DivergedTransactions) async throws(PortError) -> Bool {
         guard lone != .none else { return false }
         let (wasRunning, mayWrite) = (try await files.isRunning(), try await files.mayWrite)
         if mayWrite { try await files.fence(because: order.reason) }
@@ -116,7 +116,9 @@ package struct DatabaseRejoin {
 
     /// A new primary has no logical slots but those that PostgreSQL 17 has copied, and their readers find nothing there.
     private func tellMissing(_ slots: [ReplicationState.Slot], at leader: ReplicationSource) {
-        let present = (try? ReplicationState(of: leader.place.text, within: ServerOrder.patience))?.slots.map(\.name)
+        let present = (try? ReplicationState(of: leader.place.text, within: ServerOperation.patience))?.slots.map(
+            \.name
+        )
         let missing = slots.filter { $0.isLogical && present?.contains($0.name) == false }.map(\.name)
         guard !missing.isEmpty else { return }
         let news = "the new primary has no logical slot \(missing.joined(separator: ", "))"
@@ -125,7 +127,7 @@ package struct DatabaseRejoin {
 
     private func remakeAndFollow(
         _ leader: ReplicationSource,
-        replacing lone: LoneWrites
+        replacing lone: DivergedTransactions
     ) async throws(PortError) -> Method {
         var method = try await remake(after: leader, replacing: lone)
         while try await !follows(leader) {
@@ -174,7 +176,7 @@ package struct DatabaseRejoin {
 
     private func remake(
         after leader: ReplicationSource,
-        replacing lone: LoneWrites
+        replacing lone: DivergedTransactions
     ) async throws(PortError) -> Method {
         switch try await files.condition {
         case .missing: return try await copy(leader)
@@ -193,7 +195,9 @@ package struct DatabaseRejoin {
         }
     }
 
-    private func takeBack(_ lone: LoneWrites, from leader: ReplicationSource) async throws(PortError) -> Method {
+    private func takeBack(_ lone: DivergedTransactions, from leader: ReplicationSource) async throws(PortError)
+        -> Method
+    {
         try await files.saveOwnFiles()
         try await requireInactive()
         do throws(PortError) {
@@ -232,7 +236,7 @@ package struct DatabaseRejoin {
 
     private func copy(
         _ leader: ReplicationSource,
-        replacing lone: LoneWrites = .none
+        replacing lone: DivergedTransactions = .none
     ) async throws(PortError) -> Method {
         try await files.requireRoom(toCopy: leader)
         try await files.copy(from: leader.place, tablespaces: leader.tablespaces, replacing: lone) {
@@ -245,7 +249,7 @@ package struct DatabaseRejoin {
 
     // MARK: What only this server has
 
-    private func loneWrites(beside leader: ReplicationSource) async throws(PortError) -> LoneWrites {
+    private func loneWrites(beside leader: ReplicationSource) async throws(PortError) -> DivergedTransactions {
         guard case .whole(let control) = try await files.condition else { return .none }
         try require(control, toFollow: leader)
         let hasPast = try files.hasPast(of: leader, on: control.timeline, control)
@@ -255,12 +259,13 @@ package struct DatabaseRejoin {
         case (false, false): return try await writesSincePromotion(control, beside: leader)
         case (false, true):
             try await requireOtherServer(than: leader)
-            return .unknown("both take writes on timeline \(leader.timeline); \(LoneWrites.caution)")
+            return .unknown("both take writes on timeline \(leader.timeline); \(DivergedTransactions.caution)")
         case (true, false): return .unknown(Self.otherPast)
         case (true, true):
             // A source sends only what is on its disk. If it has less, it was restored since.
             guard let end = await furthestPosition(control), end > leader.end,
-                let source = try? ReplicationSource(at: leader.place, within: ServerOrder.patience), end > source.end
+                let source = try? ReplicationSource(at: leader.place, within: ServerOperation.patience),
+                end > source.end
             else { return .none }
             return .unknown("the source lacks writes that this server has")
         }
@@ -278,12 +283,12 @@ package struct DatabaseRejoin {
     private func writesSincePromotion(
         _ control: ControlData,
         beside leader: ReplicationSource
-    ) async throws(PortError) -> LoneWrites {
-        guard let theirs = try? leader.history(within: ServerOrder.patience),
+    ) async throws(PortError) -> DivergedTransactions {
+        guard let theirs = try? leader.history(within: ServerOperation.patience),
             let fork = files.history(of: control.timeline)?
                 .fork(from: theirs, on: leader.timeline, endingAt: leader.end),
             let commits = try await files.loneCommits(after: fork, control)
-        else { return .unknown("\(Self.otherPast); \(LoneWrites.caution)") }
+        else { return .unknown("\(Self.otherPast); \(DivergedTransactions.caution)") }
         return .promoted(commits, after: fork)
     }
 
@@ -291,7 +296,7 @@ package struct DatabaseRejoin {
     private func loneWrites(
         of control: ControlData,
         beside leader: ReplicationSource
-    ) async throws(PortError) -> LoneWrites {
+    ) async throws(PortError) -> DivergedTransactions {
         let fork = try await leader.fork(from: control.timeline)
         guard let commits = try await files.loneCommits(after: fork, control) else {
             return .unknown("this server's log after \(fork) is gone")
@@ -299,7 +304,7 @@ package struct DatabaseRejoin {
         return .known(commits, after: fork)
     }
 
-    private func tell(_ lone: LoneWrites) {
+    private func tell(_ lone: DivergedTransactions) {
         guard let (commits, fork) = lone.counted else { return }
         order.print("::output fork=\(fork)")
         order.print("::output lone_commits=\(commits.count)")
@@ -333,7 +338,7 @@ package struct DatabaseRejoin {
                 "the source runs PostgreSQL \(leader.version), and \(files.definition.programs) has the programs of \(own): \(remedy)"
             )
         }
-        guard let settings = try? leader.leastSettings(within: ServerOrder.patience) else { return }
+        guard let settings = try? leader.leastSettings(within: ServerOperation.patience) else { return }
         try await files.requireRaisable(settings)
     }
 
@@ -361,7 +366,7 @@ package struct DatabaseRejoin {
     private func requireOtherServer(than leader: ReplicationSource) async throws(PortError) {
         guard try await files.isRunning() else { return }
         let starts = [order.place, leader.place.text].compactMap {
-            try? ServerState.start(of: $0, within: ServerOrder.patience)
+            try? ServerState.start(of: $0, within: ServerOperation.patience)
         }
         guard Set(starts).count < 2 else { return }
         let key = "databases.\(order.name).server.\(order.definition.sourceKey)"
@@ -393,7 +398,7 @@ extension ReplicationSource {
         var fork: LogPosition?
         while true {
             do throws(PostgresFailure) {
-                fork = try history(within: ServerOrder.patience).end(of: timeline)
+                fork = try history(within: ServerOperation.patience).end(of: timeline)
                 break
             } catch {
                 guard error.mayPass, SystemTime().instant - start < Self.longestSilence else {

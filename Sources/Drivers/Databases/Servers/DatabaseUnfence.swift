@@ -7,7 +7,7 @@ import PostgreSQL
 ///
 /// It can be interrupted at any moment and run again.
 package struct DatabaseUnfence: Sendable {
-    private let order: ServerOrder
+    private let order: ServerOperation
     private let isAlone: Bool
     private let files: ServerFiles
 
@@ -15,7 +15,7 @@ package struct DatabaseUnfence: Sendable {
     ///   - order: the server, and on whose behalf it is unfenced.
     ///   - isAlone: whether a person vouches that no other server takes writes, or was promoted in its place. Other
     ///     servers that answer are respected all the same.
-    package init(_ order: ServerOrder, isAlone: Bool) {
+    package init(_ order: ServerOperation, isAlone: Bool) {
         self.order = order
         self.isAlone = isAlone
         files = order.files()
@@ -156,7 +156,7 @@ package struct DatabaseUnfence: Sendable {
         do throws(PortError) {
             for server in try order.others().servers {
                 do throws(PostgresFailure) {
-                    let patience = isAlone ? Self.shortPatience : ServerOrder.patience
+                    let patience = isAlone ? Self.shortPatience : ServerOperation.patience
                     seen.append(try ReplicationState(of: server.text, within: patience))
                 } catch {
                     guard isAlone else { throw PortError(.rejected, error.message) }

@@ -35,7 +35,7 @@ struct KeptRows {
         try await files.programs.run(["rm", "-f", kept.note])
     }
 
-    private func write(_ commits: LoneCommits, _ changes: LoneChanges) async throws(PortError) {
+    private func write(_ commits: DivergedCommits, _ changes: DivergedChanges) async throws(PortError) {
         let new = "\(kept.rows).new"
         try await files.replace(new, with: Self.head(commits))
         let server = ScratchServer(command: files.programs.command([files.program("postgres"), "-D", kept.place]))
@@ -63,7 +63,7 @@ struct KeptRows {
 
     private func write(
         _ database: String,
-        _ rows: [LoneChanges.Relation: LoneChanges.Rows],
+        _ rows: [DivergedChanges.Relation: DivergedChanges.Rows],
         _ transactions: RangeSet<Int>,
         to file: String
     ) async throws(PortError) {
@@ -86,9 +86,9 @@ struct KeptRows {
         ]
     }
 
-    private static func head(_ commits: LoneCommits) -> String {
+    private static func head(_ commits: DivergedCommits) -> String {
         """
-        -- What only the old primary had. \(LoneWrites.summary(of: commits)).
+        -- What only the old primary had. \(DivergedTransactions.summary(of: commits)).
         -- None of it has been applied anywhere. Look at it, then apply what you want at the server that takes writes now, with psql.
         -- Each row has its last values. Where the same key is there already, its INSERT is refused: compare the two rows.
         -- In a table without a key, a row that was only changed here would then be there twice.

@@ -29,14 +29,14 @@ extension ServerFiles {
     }
 
     /// Chooses a place for old data, and notes what only they have. The note comes first: data without one count as done.
-    func placeForOldData(with lone: LoneWrites) async throws(PortError) -> Kept {
+    func placeForOldData(with lone: DivergedTransactions) async throws(PortError) -> Kept {
         let kept = Kept(place: try freePlace("before"))
         if let note = lone.note { try await replace(kept.note, with: note) }
         return kept
     }
 
     /// Whether an earlier run has kept the same data already.
-    func isKept(_ lone: LoneWrites) throws(PortError) -> Bool {
+    func isKept(_ lone: DivergedTransactions) throws(PortError) -> Bool {
         guard case .known = lone else { return false }
         return try unfinished().contains { TextFile.read($0.note) == lone.note }
     }
@@ -48,7 +48,7 @@ extension ServerFiles {
     }
 
     /// Copies the data of the stopped server, with its log and its tablespaces from wherever they lie.
-    func keepWhole(_ lone: LoneWrites) async throws(PortError) {
+    func keepWhole(_ lone: DivergedTransactions) async throws(PortError) {
         guard try !isKept(lone) else { return }
         let kept = try await placeForOldData(with: lone)
         tell("copying the old data to \(kept.place)")
@@ -125,7 +125,7 @@ extension ServerFiles {
         """
 }
 
-extension LoneWrites {
+extension DivergedTransactions {
     /// What has to be known to find their rows later; `nil` where there are none.
     fileprivate var note: String? {
         guard answer != nil else { return nil }

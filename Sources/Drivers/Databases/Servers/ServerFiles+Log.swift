@@ -77,7 +77,7 @@ extension ServerFiles {
     func hasPast(of leader: ReplicationSource, on timeline: Int, _ control: ControlData) throws(PortError) -> Bool {
         guard let own = history(of: timeline), let fork = own.last else { return true }
         do throws(PostgresFailure) {
-            guard try leader.history(within: ServerOrder.patience).begins(as: own) else { return false }
+            guard try leader.history(within: ServerOperation.patience).begins(as: own) else { return false }
             // Two servers that were promoted at the same position differ in their first record, which contains the
             // time.
             let segment = fork.segment(of: control.segmentBytes, on: timeline)
@@ -86,7 +86,7 @@ extension ServerFiles {
             // (PostgreSQL 15, `xlogrecord.h`, `xlog_internal.h`).
             let head = 24 + (offset == 0 ? 40 : (offset + 23) % 8192 < 24 ? 24 : 0)
             guard let first = read(head, of: segment, at: offset),
-                let others = try leader.log(in: segment, at: offset, bytes: head, within: ServerOrder.patience)
+                let others = try leader.log(in: segment, at: offset, bytes: head, within: ServerOperation.patience)
             else { return true }
             return Hex.encode(first) == others
         } catch {
@@ -102,9 +102,9 @@ extension ServerFiles {
     }
 
     /// What only this server committed after the fork; `nil` where its log from then is gone.
-    func loneCommits(after fork: LogPosition, _ control: ControlData) async throws(PortError) -> LoneCommits? {
-        let commits = Mutex(LoneCommits())
-        let kinds = LoneCommits.managers.map { "--rmgr=\($0)" }
+    func loneCommits(after fork: LogPosition, _ control: ControlData) async throws(PortError) -> DivergedCommits? {
+        let commits = Mutex(DivergedCommits())
+        let kinds = DivergedCommits.managers.map { "--rmgr=\($0)" }
         let found = try await dump(control.timeline, from: fork, control, kinds) { line in
             commits.withLock { $0.take(line) }
         }
@@ -134,12 +134,12 @@ extension ServerFiles {
 
     /// Which rows these transactions have changed.
     func changes(
-        of commits: LoneCommits,
+        of commits: DivergedCommits,
         after fork: LogPosition,
         _ control: ControlData
-    ) async throws(PortError) -> LoneChanges {
-        let changes = Mutex(LoneChanges(of: commits))
-        let kinds = LoneChanges.managers.map { "--rmgr=\($0)" }
+    ) async throws(PortError) -> DivergedChanges {
+        let changes = Mutex(DivergedChanges(of: commits))
+        let kinds = DivergedChanges.managers.map { "--rmgr=\($0)" }
         _ = try await dump(control.timeline, from: fork, control, kinds) { line in changes.withLock { $0.take(line) } }
         return changes.withLock { $0 }
     }

@@ -148,7 +148,7 @@ extension ServerFiles {
     func copy(
         from source: ConnectionString,
         tablespaces: [String],
-        replacing lone: LoneWrites,
+        replacing lone: DivergedTransactions,
         confirm: () async throws(PortError) -> Void
     ) async throws(PortError) {
         let copy = "\(aside)/copy"
@@ -235,7 +235,8 @@ extension ServerFiles {
     ///   - source: the server whose data come here.
     ///   - lone: what only the present data have.
     /// - Throws: ``PortError/Code/rejected``, with how much is missing and where.
-    func requireRoom(forDataOf source: ReplicationSource, replacing lone: LoneWrites) async throws(PortError) {
+    func requireRoom(forDataOf source: ReplicationSource, replacing lone: DivergedTransactions) async throws(PortError)
+    {
         guard case .whole(let control) = try await condition, lone != .none else { return }
         guard control.canBeRewound, case .known = lone else { return try await requireRoom(toCopy: source) }
         // One that does not tell, or only slowly, is not known to be too large.

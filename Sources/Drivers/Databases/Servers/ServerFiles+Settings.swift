@@ -283,7 +283,7 @@ extension ServerFiles {
     /// - Throws: ``PortError/Code/rejected`` where the server's settings cannot be changed.
     func provideSlot(at source: ConnectionString, isWaiting: Bool) async throws(PortError) {
         guard let name = await setting("primary_slot_name"), !name.isEmpty,
-            case .primary(let primary)? = try? ReplicationState(of: source.text, within: ServerOrder.patience)
+            case .primary(let primary)? = try? ReplicationState(of: source.text, within: ServerOperation.patience)
         else { return }
         let old = primary.slots.first { $0.name == name }
         if let old, !old.isLost, !old.isActive || !isWaiting { return }
@@ -333,7 +333,7 @@ extension ServerFiles {
         // The first segment may have come by any timeline. The one in which the source has left that must be of a later one.
         var needed = [(place: start, leastTimeline: 0)]
         if let timeline = Int(words[5].prefix(8), radix: 16),
-            let fork = try? leader.history(within: ServerOrder.patience).end(of: timeline)
+            let fork = try? leader.history(within: ServerOperation.patience).end(of: timeline)
         {
             needed.append((fork, timeline + 1))
         }
@@ -344,7 +344,7 @@ extension ServerFiles {
         }
         // An archive may have the log.
         guard !needed.isEmpty, await setting("restore_command") == "" else { return true }
-        return needed.allSatisfy { (try? leader.hasLog(from: $0.place, within: ServerOrder.patience)) != false }
+        return needed.allSatisfy { (try? leader.hasLog(from: $0.place, within: ServerOperation.patience)) != false }
     }
 
     /// The reason that the server last gave for the end of one of its processes, such as the one that receives the log.

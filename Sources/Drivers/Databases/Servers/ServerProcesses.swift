@@ -30,7 +30,7 @@ struct ServerProcesses: Sendable {
     ///
     /// - Throws: ``PortError/Code/unavailable`` when one of them does not vanish because the kernel holds it.
     func end() async throws(PortError) {
-        let failure: PortError? = await OwnThread.run {
+        let failure: PortError? = await DedicatedThread.run {
             let doomed = living
             // Sessions end at once, and everything committed reaches the disk and the standbys.
             if end(doomed, by: SIGINT, within: Self.longestFarewell) { return nil }

@@ -26,7 +26,7 @@ package actor SplitBrainGuard {
         var flushed: LogPosition?
     }
 
-    private let order: ServerOrder
+    private let order: ServerOperation
     private let files: ServerFiles
     private let standing: @Sendable () -> Standing
     private let clock = SystemTime()
@@ -37,7 +37,7 @@ package actor SplitBrainGuard {
     /// - Parameters:
     ///   - order: the server.
     ///   - standing: how its guardian stands at the moment.
-    package init(_ order: ServerOrder, standing: @escaping @Sendable () -> Standing) {
+    package init(_ order: ServerOperation, standing: @escaping @Sendable () -> Standing) {
         self.order = order.because("after a split brain")
         self.standing = standing
         files = order.files(within: Self.longestProgram)

@@ -102,7 +102,7 @@ package actor FenceAudit {
     private func review(_ server: Server) async -> Findings? {
         let (asked, probe) = (clock.instant, server.probe)
         let sample: @Sendable () async -> ServerActivity? = {
-            await OwnThread.run { () -> ServerActivity? in try? probe.sample(within: Self.patience) }
+            await DedicatedThread.run { () -> ServerActivity? in try? probe.sample(within: Self.patience) }
         }
         let sampled = if let splitBrain = server.splitBrain { await splitBrain.review(sample) } else { await sample() }
         guard let activity = sampled, let coverage = server.coverage else { return nil }
@@ -124,7 +124,7 @@ extension FenceAudit.Guarding {
         behind fence: FenceDefinition,
         in environment: [String: String]
     ) -> SplitBrainGuard? {
-        let order = try? ServerOrder(
+        let order = try? ServerOperation(
             on: database,
             named: name,
             for: nil,

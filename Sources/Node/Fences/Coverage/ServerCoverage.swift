@@ -96,7 +96,7 @@ actor ServerCoverage {
         else { return false }
         guard relayed[Bypasses.Path(session)] == nil else { return true }
         let ports = ruleset.ports
-        let isRelayed = await OwnThread.run {
+        let isRelayed = await DedicatedThread.run {
             HostSockets.ownerListens(on: ports, whoHas: client.address, port: client.port)
         }
         if isRelayed == true { relayed[Bypasses.Path(session)] = clock.instant + Self.trustInRelay }
@@ -106,7 +106,7 @@ actor ServerCoverage {
     /// Monitoring and reports do not count. A role whose rights cannot be read does.
     private func mayWrite(_ path: Bypasses.Path) async -> Bool {
         if let known = rights[path] { return known.mayWrite }
-        let answer = await OwnThread.run { [probe] () -> Bool? in
+        let answer = await DedicatedThread.run { [probe] () -> Bool? in
             do throws(PostgresFailure) {
                 return try probe.mayWrite(path.role, in: path.database, within: .seconds(5))
             } catch {

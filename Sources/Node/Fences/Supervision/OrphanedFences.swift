@@ -67,12 +67,12 @@ package struct OrphanedFences: Sendable {
             if let successor = await owner(of: record) { return .leftToSuccessor(successor) }
             let deadline = record?.end ?? .boot
             guard clock.instant < deadline else { break }
-            await OwnThread.pause(min(clock.instant.duration(to: deadline), Self.pauseBetweenLooks))
+            await DedicatedThread.pause(min(clock.instant.duration(to: deadline), Self.pauseBetweenLooks))
         }
         // With the lock, no successor can take over before the fence is closed. One that is taking over now releases it
         // soon.
         let path = directories.takeoverLock(application)
-        let lock = await OwnThread.run { try? FileLock.take(path, .shared, within: Self.pauseBetweenLooks) }
+        let lock = await DedicatedThread.run { try? FileLock.take(path, .shared, within: Self.pauseBetweenLooks) }
         defer { lock?.release() }
         if let successor = await owner(of: await record(of: application)) { return .leftToSuccessor(successor) }
         log.warning(
@@ -86,14 +86,14 @@ package struct OrphanedFences: Sendable {
     /// The current record; none if it cannot be read.
     private func record(of application: ApplicationID) async -> LeaseRecord? {
         let path = directories.leaseFile(application)
-        return await OwnThread.run { try? LeaseRecord.read(path) }
+        return await DedicatedThread.run { try? LeaseRecord.read(path) }
     }
 
     /// The agent that wrote the record, if it lives.
     private func owner(of record: LeaseRecord?) async -> ProcessNumber? {
         guard let record else { return nil }
         let path = directories.processLock(record.process)
-        return await OwnThread.run { ProcessLock.isHeldByAnother(path) } ? record.process : nil
+        return await DedicatedThread.run { ProcessLock.isHeldByAnother(path) } ? record.process : nil
     }
 
     private static let pauseBetweenLooks = Duration.milliseconds(50)

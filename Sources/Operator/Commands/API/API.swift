@@ -9,13 +9,13 @@ import Ports
 final class API: Sendable {
     private let cluster: Cluster
     private let environment: CommandEnvironment
-    private let courier: Courier
+    private let forwarder: RequestForwarder
     private let throttle: TokenThrottle
     private let streams = StreamCount()
 
     init(_ cluster: Cluster, in environment: CommandEnvironment) {
         (self.cluster, self.environment) = (cluster, environment)
-        (courier, throttle) = (Courier(environment), TokenThrottle(time: environment.time))
+        (forwarder, throttle) = (RequestForwarder(environment), TokenThrottle(time: environment.time))
     }
 
     static func isAsked(by request: PageRequest) -> Bool { ["v1", "problems"].contains(request.path.first) }
@@ -39,14 +39,14 @@ final class API: Sendable {
         let key = work.command.takesKey ? try Self.key(in: request) : nil
         let delay = await throttle.delay(for: token, from: request.peer)
         if delay > .zero { try? await environment.wait(delay) }
-        let deadline = environment.time.now.instant + Courier.patience
+        let deadline = environment.time.now.instant + RequestForwarder.patience
         let visitor = Route.Visitor(
             cluster: Cluster(cluster, for: Cluster.Program(token: token.text, key: key, deadline: deadline)),
             headers: request.headers,
             environment: environment,
-            courier: courier
+            forwarder: forwarder
         )
-        var reply = await courier.deliver(work, for: visitor, until: deadline)
+        var reply = await forwarder.deliver(work, for: visitor, until: deadline)
         await throttle.note(reply.status, for: token, from: request.peer)
         reply.headers["idempotency-key"] = key
         return try streams.counting(reply)
@@ -76,7 +76,7 @@ final class API: Sendable {
 
     /// Without one of the caller it makes one, so that it can try again by itself.
     private static func key(in request: PageRequest) throws(Problem) -> String {
-        guard let key = request.headers["idempotency-key"] else { return String(Entrance.secret().prefix(32)) }
+        guard let key = request.headers["idempotency-key"] else { return String(ConsoleAuth.secret().prefix(32)) }
         guard key.wholeMatch(of: /[!-~]{1,255}/) != nil else {
             throw Problem(.usage, "Idempotency-Key must be 1 to 255 characters of ASCII, without spaces")
         }

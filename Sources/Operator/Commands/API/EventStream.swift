@@ -71,7 +71,7 @@ actor EventStream {
         if !isBehind { try? await visitor.environment.wait(Self.period) }
         isBehind = false
         do throws(CommandFailure) {
-            let records = try await visitor.courier.ask(
+            let records = try await visitor.forwarder.ask(
                 .journal(after: position, limit: Self.mostAtOnce),
                 of: visitor.cluster
             )

@@ -15,7 +15,7 @@ struct Route: Sendable {
         let cluster: Cluster
         let headers: [String: String]
         let environment: CommandEnvironment
-        let courier: Courier
+        let forwarder: RequestForwarder
     }
 
     /// What it answers with if all goes well.

@@ -40,7 +40,7 @@ extension Route {
         ) {
             input throws(CommandFailure) in
             .move(
-                MoveOrder(
+                MoveRequest(
                     kind: try input.take(.choice("kind", "A failover leaves a failed region; the others are planned.")),
                     application: try input.take(.application),
                     target: try input.maybe(.name("target", "By default the plan decides.", example: "us-west-2")),
@@ -377,8 +377,8 @@ extension Route.Visitor {
     fileprivate func require(_ seen: Duration, isLossOf question: QuestionID) async throws(CommandFailure) {
         let status = try await cluster.ask(.status)
         guard status.questions.contains(where: { $0.id == question }) else { return }
-        let choices = try ConsoleOrder("approve \(question)").choices(in: status).map(\.choice)
-        guard let objection = SeenCost(loss: seen).objection(to: SeenCost(choices)) else { return }
+        let choices = try ConsoleAction("approve \(question)").choices(in: status).map(\.choice)
+        guard let objection = ConfirmedCost(loss: seen).objection(to: ConfirmedCost(choices)) else { return }
         var failure = CommandFailure(.refused, "\(objection): nothing was done; look again")
         failure.detail = .changed
         throw failure

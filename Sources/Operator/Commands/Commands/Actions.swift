@@ -67,7 +67,7 @@ private struct ActionsAddCommand: RunnableCommand {
 }
 
 /// `holdfast actions done`.
-private struct ActionsDoneCommand: OrderCommand {
+private struct ActionsDoneCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "done",
         abstract: "Says that an action is done.",

@@ -84,7 +84,7 @@ extension CensusView.Check {
 }
 
 /// `holdfast agents drain`.
-private struct AgentsDrainCommand: OrderCommand {
+private struct AgentsDrainCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
         abstract: "Takes an agent out of use, for example before its host is repaired or removed.",
@@ -107,7 +107,7 @@ private struct AgentsDrainCommand: OrderCommand {
 }
 
 /// `holdfast agents undrain`.
-private struct AgentsUndrainCommand: OrderCommand {
+private struct AgentsUndrainCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "undrain",
         abstract: "Takes a drained agent back into use.",

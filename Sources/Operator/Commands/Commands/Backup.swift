@@ -106,12 +106,12 @@ package protocol Backups: Sendable {
     func verify(_ path: String) throws(PortError) -> BackupCheck
 
     /// - Throws: `conditionFailed` while controllers run, or where something is there already.
-    func restore(_ order: RestoreOrder) async throws(PortError) -> RestoreReport
+    func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport
 
     /// Lets a remaining controller go on from its own journal.
     ///
     /// - Throws: `conditionFailed` where there is a quorum, or the certificates are not of two operators.
-    func breakGlass(_ order: BreakGlassOrder) async throws(PortError) -> RestoreReport
+    func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport
 }
 
 /// A backup that is being written.

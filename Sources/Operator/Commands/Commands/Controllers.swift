@@ -39,7 +39,7 @@ private struct ControllersListCommand: RunnableCommand {
 }
 
 /// `holdfast controllers add`.
-private struct ControllersAddCommand: OrderCommand {
+private struct ControllersAddCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "add",
         abstract: "Adds running controllers to the voting members (1, 3 or 5 in total).",
@@ -64,7 +64,7 @@ private struct ControllersAddCommand: OrderCommand {
 }
 
 /// `holdfast controllers remove`.
-private struct ControllersRemoveCommand: OrderCommand {
+private struct ControllersRemoveCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove",
         abstract: "Removes controllers from the voting members, so that they can be stopped.",
@@ -86,7 +86,7 @@ private struct ControllersRemoveCommand: OrderCommand {
 }
 
 /// `holdfast controllers replace`.
-private struct ControllersReplaceCommand: OrderCommand {
+private struct ControllersReplaceCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
         abstract: "Replaces a voting member with another running controller.",
@@ -109,7 +109,7 @@ private struct ControllersReplaceCommand: OrderCommand {
 }
 
 /// `holdfast controllers cancel`.
-private struct ControllersCancelCommand: OrderCommand {
+private struct ControllersCancelCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "cancel",
         abstract: "Cancels the change of voting members that is under way.",

@@ -15,7 +15,7 @@ struct DNSCommand: ParsableCommand {
 }
 
 /// `holdfast dns adopt`.
-private struct DNSAdoptCommand: OrderCommand {
+private struct DNSAdoptCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "adopt",
         abstract: "Adopts a group of DNS records, so that runbooks can change them.",

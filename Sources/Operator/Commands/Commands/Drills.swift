@@ -60,7 +60,7 @@ private struct DrillDueCommand: RunnableCommand {
 }
 
 /// `holdfast drill run`.
-private struct DrillRunCommand: OrderCommand {
+private struct DrillRunCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",

@@ -81,7 +81,7 @@ private struct ExecutionsFollowCommand: RunnableCommand {
 }
 
 /// `holdfast executions abort`.
-private struct ExecutionsAbortCommand: OrderCommand {
+private struct ExecutionsAbortCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "abort",
         abstract: "Aborts an execution: stops running steps and starts no more.",
@@ -103,7 +103,7 @@ private struct ExecutionsAbortCommand: OrderCommand {
 }
 
 /// `holdfast executions retry`.
-private struct ExecutionsRetryCommand: OrderCommand {
+private struct ExecutionsRetryCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "retry",
         abstract: "Retries a step that has failed or is in doubt.",
@@ -123,7 +123,7 @@ private struct ExecutionsRetryCommand: OrderCommand {
 }
 
 /// `holdfast executions skip`.
-private struct ExecutionsSkipCommand: OrderCommand {
+private struct ExecutionsSkipCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "skip",
         abstract: "Skips a step that has failed or is in doubt, and goes on.",

@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 
 /// `holdfast freeze`.
-struct FreezeCommand: OrderCommand {
+struct FreezeCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "freeze",
         abstract: "Stops automatic actions and new moves, of one application or of all.",
@@ -33,7 +33,7 @@ struct FreezeCommand: OrderCommand {
 }
 
 /// `holdfast unfreeze`.
-struct UnfreezeCommand: OrderCommand {
+struct UnfreezeCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "unfreeze",
         abstract: "Ends a freeze: automatic actions and moves are possible again.",

@@ -59,7 +59,7 @@ private struct IncidentsShowCommand: RunnableCommand {
 }
 
 /// `holdfast incidents ack`.
-private struct IncidentsAckCommand: OrderCommand {
+private struct IncidentsAckCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "ack",
         abstract: "Acknowledges an incident: others see that you are working on it.",
@@ -77,7 +77,7 @@ private struct IncidentsAckCommand: OrderCommand {
 }
 
 /// `holdfast incidents note`.
-private struct IncidentsNoteCommand: OrderCommand {
+private struct IncidentsNoteCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "note",
         abstract: "Adds a note to an incident's timeline.",
@@ -95,7 +95,7 @@ private struct IncidentsNoteCommand: OrderCommand {
 }
 
 /// `holdfast incidents hand-over`.
-private struct IncidentsHandOverCommand: OrderCommand {
+private struct IncidentsHandOverCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "hand-over",
         abstract: "Has another person lead the work on an incident.",
@@ -113,7 +113,7 @@ private struct IncidentsHandOverCommand: OrderCommand {
 }
 
 /// `holdfast incidents resolve`.
-private struct IncidentsResolveCommand: OrderCommand {
+private struct IncidentsResolveCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "resolve",
         abstract: "Resolves an incident by hand.",

@@ -15,7 +15,7 @@ struct MoveFollower {
 
     /// - Returns: the execution as it ended; `nil` if the epoch has moved and no runbook runs.
     /// - Throws: when the move does not happen, with the reason.
-    func follow(_ move: MoveView, orderedAs kind: MoveOrder.Kind) async throws(CommandFailure) -> ExecutionView? {
+    func follow(_ move: MoveView, orderedAs kind: MoveRequest.Kind) async throws(CommandFailure) -> ExecutionView? {
         if let preparation = move.preparation { try await finish(preparation, of: move, kind) }
         var patience = Patience(environment)
         var told: StyledText?
@@ -46,7 +46,7 @@ struct MoveFollower {
     private func finish(
         _ preparation: ExecutionID,
         of move: MoveView,
-        _ kind: MoveOrder.Kind
+        _ kind: MoveRequest.Kind
     ) async throws(CommandFailure) {
         let execution = try await follow(preparation)
         guard !execution.isGood else { return }

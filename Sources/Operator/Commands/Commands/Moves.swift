@@ -4,15 +4,15 @@ import OperatorAPI
 
 /// A command that moves an application to another region.
 protocol MoveCommand: RunnableCommand {
-    static var kind: MoveOrder.Kind { get }
+    static var kind: MoveRequest.Kind { get }
     var options: MoveOptions { get }
 }
 
 extension MoveCommand {
     var output: OutputOptions { options.output }
 
-    var move: MoveOrder {
-        MoveOrder(
+    var move: MoveRequest {
+        MoveRequest(
             kind: Self.kind,
             application: options.application,
             target: options.to,
@@ -49,7 +49,7 @@ struct FailoverCommand: MoveCommand {
 
     @OptionGroup var options: MoveOptions
 
-    static let kind = MoveOrder.Kind.failover
+    static let kind = MoveRequest.Kind.failover
 }
 
 /// `holdfast switchover`.
@@ -69,7 +69,7 @@ struct SwitchoverCommand: MoveCommand {
 
     @OptionGroup var options: MoveOptions
 
-    static let kind = MoveOrder.Kind.switchover
+    static let kind = MoveRequest.Kind.switchover
 }
 
 /// `holdfast failback`.
@@ -88,7 +88,7 @@ struct FailbackCommand: MoveCommand {
 
     @OptionGroup var options: MoveOptions
 
-    static let kind = MoveOrder.Kind.failback
+    static let kind = MoveRequest.Kind.failback
 }
 
 /// What every move needs, and how it goes on after it was ordered.
@@ -129,7 +129,7 @@ struct MoveOptions: ParsableArguments {
         throw ValidationError("\(first) is one word too many; write --to REGION for the region to move to")
     }
 
-    func run(_ order: MoveOrder, in environment: CommandEnvironment) async throws(CommandFailure) {
+    func run(_ order: MoveRequest, in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
         let answer = try await send(order, to: cluster, in: environment)
         guard case .move(let move) = answer.body else { throw .otherVersion }
@@ -140,7 +140,7 @@ struct MoveOptions: ParsableArguments {
 
     /// A denied move shows what it would have been: the denials are the answer.
     private func send(
-        _ order: MoveOrder,
+        _ order: MoveRequest,
         to cluster: Cluster,
         in environment: CommandEnvironment
     ) async throws(CommandFailure) -> OperatorAnswer {
@@ -158,7 +158,7 @@ extension OutputOptions {
     /// Shows a move that has begun until it ends, and throws if it did not go well.
     func follow(
         _ move: MoveView,
-        orderedAs kind: MoveOrder.Kind,
+        orderedAs kind: MoveRequest.Kind,
         _ answer: OperatorAnswer,
         from cluster: Cluster,
         in environment: CommandEnvironment
@@ -210,7 +210,7 @@ enum MoveText {
 }
 
 /// `holdfast approve`.
-struct ApproveCommand: OrderCommand {
+struct ApproveCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "approve",
         abstract: #"Answers "yes" to an open question of a runbook or scenario."#,
@@ -230,7 +230,7 @@ struct ApproveCommand: OrderCommand {
 }
 
 /// `holdfast reject`.
-struct RejectCommand: OrderCommand {
+struct RejectCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "reject",
         abstract: #"Answers "no" to an open question of a runbook or scenario."#,
@@ -249,7 +249,7 @@ struct RejectCommand: OrderCommand {
 }
 
 /// `holdfast declare`.
-struct DeclareCommand: OrderCommand {
+struct DeclareCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "declare",
         abstract: "Declares where an application is active, after a restore.",

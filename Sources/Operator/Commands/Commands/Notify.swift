@@ -15,7 +15,7 @@ struct NotifyCommand: ParsableCommand {
 }
 
 /// `holdfast notify test`.
-private struct NotifyTestCommand: OrderCommand {
+private struct NotifyTestCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "test",
         abstract: "Sends a page over one channel, marked as a test.",

@@ -467,7 +467,7 @@ private struct PlanRenderCommand: RunnableCommand {
 }
 
 /// `holdfast plan review`.
-private struct PlanReviewCommand: OrderCommand {
+private struct PlanReviewCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "review",
         abstract: "Says that you have reviewed the applied plan of an application.",

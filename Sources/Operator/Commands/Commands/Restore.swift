@@ -31,7 +31,7 @@ struct RestoreCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let order = RestoreOrder(
+        let order = RestoreRequest(
             file: file,
             configuration: config,
             controllers: controllers,
@@ -87,7 +87,7 @@ struct BreakGlassCommand: RunnableCommand {
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let order = BreakGlassOrder(
+        let order = BreakGlassRequest(
             configuration: config,
             operators: zip(cert, key).map { OperatorFiles(certificate: $0, key: $1) },
             reason: reason.reason,
@@ -102,7 +102,7 @@ struct BreakGlassCommand: RunnableCommand {
 }
 
 /// How a controller is restored from a backup.
-package struct RestoreOrder: Hashable, Sendable {
+package struct RestoreRequest: Hashable, Sendable {
     package var file: String
     /// controller.yaml.
     package var configuration: String
@@ -133,7 +133,7 @@ package struct RestoreOrder: Hashable, Sendable {
 }
 
 /// How two operators go on without a quorum (safety contract, 3.5).
-package struct BreakGlassOrder: Hashable, Sendable {
+package struct BreakGlassRequest: Hashable, Sendable {
     /// controller.yaml.
     package var configuration: String
     package var operators: [OperatorFiles]

@@ -89,7 +89,7 @@ private struct TokenAddCommand: RunnableCommand {
 }
 
 /// `holdfast token remove`.
-private struct TokenRemoveCommand: OrderCommand {
+private struct TokenRemoveCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove",
         abstract: "Makes a token worthless at once.",
@@ -117,7 +117,7 @@ struct Token: Sendable {
 
     let text: String
 
-    init() { text = "holdfast_\(Entrance.secret())" }
+    init() { text = "holdfast_\(ConsoleAuth.secret())" }
 
     /// `nil` for what cannot be one.
     init?(_ text: some StringProtocol) {

@@ -210,7 +210,7 @@ private struct ConnectionFile: Hashable {
 
     private static func read(_ text: String, _ path: String) throws(CommandFailure) -> ConnectionFile {
         let root: Tree?
-        do throws(SyntaxMistake) { root = try Tree(yaml: text) } catch {
+        do throws(YAMLSyntaxError) { root = try Tree(yaml: text) } catch {
             throw wrong("\(path):\(error.place)", error.message)
         }
         guard let root else { return ConnectionFile() }

@@ -33,7 +33,7 @@ struct ConsoleCommand: RunnableCommand {
         }
         let address = await console.entrance.invite(at: listening)
         try output.show(["address": address], in: environment, as: Self.lines(address, listening, environment))
-        await console.lookout.keepUp(isExpected: true)
+        await console.poller.keepUp(isExpected: true)
         if open { environment.desktop.open(address) }
         var entered = 0
         while (try? await environment.wait(.milliseconds(200))) != nil {
@@ -41,7 +41,7 @@ struct ConsoleCommand: RunnableCommand {
             if count > entered, output.output == .text { environment.print(StyledText("a browser has signed in")) }
             entered = count
             let isInviting = if case .complete = environment.terminal.typedLine() { true } else { false }
-            await console.lookout.keepUp(isExpected: isInviting)
+            await console.poller.keepUp(isExpected: isInviting)
             guard isInviting else { continue }
             let next = await console.entrance.invite(at: listening)
             try output.show(["address": next], in: environment, as: [StyledText(next, .accent)])

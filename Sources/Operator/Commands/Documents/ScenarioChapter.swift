@@ -52,7 +52,7 @@ struct ScenarioChapter {
 
     /// `nil` where no command runs these steps.
     private var command: String? {
-        let (application, order) = (plan.application, OperatorOrder(by: "", reason: ""))
+        let (application, order) = (plan.application, Attribution(by: "", reason: ""))
         guard scenario.movesRegion else { return "holdfast run \(application) \(scenario.id)" }
         let moves: [(String, FailoverCause)] = [
             ("failover", .failover(order)), ("switchover", .switchover(order)), ("failback", .failback(order)),

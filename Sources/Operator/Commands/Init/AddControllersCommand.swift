@@ -29,7 +29,7 @@ struct AddControllersCommand: RunnableCommand {
         guard places.count == 2, places.allSatisfy({ $0.hosts.count == 1 }) else {
             throw CommandFailure(.usage, "name two hosts, such as us-east-1=10.1.0.6 us-west-2=10.2.0.6")
         }
-        let growth = try await Growth(to: places, in: ClusterDirectory(path: dir), connection, environment)
+        let growth = try await ClusterExpansion(to: places, in: ClusterDirectory(path: dir), connection, environment)
         let isText = output.output == .text
         try await growth.run(reason: reason.reason) { if isText { environment.print(StyledText($0)) } }
         let message =
@@ -39,7 +39,7 @@ struct AddControllersCommand: RunnableCommand {
 }
 
 /// The way from one controller to three. No lease ends on it, and each step can be repeated.
-private struct Growth {
+private struct ClusterExpansion {
     let seats: ControllerSeats
     private let agents: [(id: AgentID, host: String)]
     private let directory: ClusterDirectory

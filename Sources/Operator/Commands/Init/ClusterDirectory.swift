@@ -150,7 +150,7 @@ extension ClusterDirectory {
         _ now: Timestamp
     ) throws(CommandFailure) -> (certificate: String, key: String) {
         let (pki, holder) = (authority ?? pki, CertificateHolder(identity: identity))
-        let order = CertificateOrder(
+        let order = CertificateSpec(
             holder: holder,
             dnsNames: names.dnsNames,
             addresses: names.addresses,

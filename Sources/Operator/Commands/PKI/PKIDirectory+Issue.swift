@@ -2,7 +2,7 @@ import Cryptography
 import Domain
 
 /// What is to be issued.
-struct CertificateOrder {
+struct CertificateSpec {
     var holder: CertificateHolder
     /// Without names and addresses, a controller keeps those of its last certificate.
     var dnsNames: [String] = []
@@ -17,7 +17,7 @@ extension PKIDirectory {
     /// Issues a certificate with a new key.
     ///
     /// The index is written first, so that the certificate can be revoked even if the rest fails.
-    func issue(_ order: CertificateOrder, now: Timestamp) throws(CommandFailure) -> PKIIndex.Entry {
+    func issue(_ order: CertificateSpec, now: Timestamp) throws(CommandFailure) -> PKIIndex.Entry {
         try change { (index, authority) throws(CommandFailure) in
             let holder = order.holder
             let file = "issued/\(holder.title)"
@@ -63,7 +63,7 @@ extension PKIDirectory {
     }
 
     private func hosts(
-        for order: CertificateOrder,
+        for order: CertificateSpec,
         after last: PKIIndex.Entry?
     ) throws(CommandFailure) -> AlternativeNames {
         let given = AlternativeNames(dnsNames: order.dnsNames, addresses: order.addresses)
@@ -76,7 +76,7 @@ extension PKIDirectory {
         }
     }
 
-    private func checkFree(_ file: String, _ order: CertificateOrder, _ index: PKIIndex) throws(CommandFailure) {
+    private func checkFree(_ file: String, _ order: CertificateSpec, _ index: PKIIndex) throws(CommandFailure) {
         let holder = order.holder
         let last = index.certificates.last { $0.file == file }
         guard let last else {
@@ -100,7 +100,7 @@ extension PKIDirectory {
     }
 
     private static func validity(
-        _ order: CertificateOrder,
+        _ order: CertificateSpec,
         _ authority: CertificateAuthority,
         _ now: Timestamp
     ) -> Validity {

@@ -123,7 +123,7 @@ private struct IssueOptions: ParsableArguments {
         in environment: CommandEnvironment
     ) throws(CommandFailure) {
         let holder = CertificateHolder(identity: identity)
-        let order = CertificateOrder(
+        let order = CertificateSpec(
             holder: holder,
             dnsNames: dnsNames,
             addresses: addresses,

@@ -158,12 +158,12 @@ protocol RunnableCommand: ParsableCommand {
 }
 
 /// A command that gives the controllers an order, and says what came of it.
-protocol OrderCommand: RunnableCommand {
+protocol MutatingCommand: RunnableCommand {
     var connection: ConnectionOptions { get }
     var order: OperatorCommand { get }
 }
 
-extension OrderCommand {
+extension MutatingCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         try output.confirm(try await connection.cluster(in: environment).send(order), in: environment)
     }

@@ -30,7 +30,7 @@ package enum AWSCredentialSource: Hashable, Sendable {
 }
 
 /// Credentials for a while.
-struct LentCredentials: Equatable, Sendable {
+struct TemporaryCredentials: Equatable, Sendable {
     let credentials: AWSCredentials
     /// When they expire; `nil` where that is not said.
     let end: Timestamp?
@@ -38,7 +38,7 @@ struct LentCredentials: Equatable, Sendable {
     func isValid(at now: Timestamp) -> Bool { end.map { now < $0 } ?? true }
 }
 
-extension LentCredentials {
+extension TemporaryCredentials {
     /// Reads what an instance, a container or a program says (Amazon EC2 User Guide, "Retrieve security credentials from instance
     /// metadata"; AWS SDKs and Tools Reference Guide, "Process credential provider").
     ///

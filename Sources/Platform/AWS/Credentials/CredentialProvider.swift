@@ -71,7 +71,7 @@ final class CredentialProvider: Sendable {
         if let found = state.withLock({ $0.found }), (.zero..<(.seconds(1))).contains(now - found.time) {
             return found.origin
         }
-        let origin = try await OwnThread.run { [self] () throws(AWSFailure) in try findOrigin() }
+        let origin = try await DedicatedThread.run { [self] () throws(AWSFailure) in try findOrigin() }
         state.withLock { $0.found = (origin, now) }
         return origin
     }
@@ -81,7 +81,7 @@ final class CredentialProvider: Sendable {
     private struct State {
         var found: (origin: CredentialOrigin, time: Timestamp)?
         var origin: CredentialOrigin?
-        var lent: LentCredentials?
+        var lent: TemporaryCredentials?
         /// From when on new ones are asked for.
         var renewal = Timestamp(milliseconds: 0)
         /// Those who wait for the request that renews; `nil` while there is none. They learn why it failed, or look again.
@@ -111,7 +111,7 @@ final class CredentialProvider: Sendable {
     }
 
     private func renew(_ origin: CredentialOrigin, at now: Timestamp) async throws(AWSFailure) -> AWSCredentials {
-        let result: Result<LentCredentials, AWSFailure>
+        let result: Result<TemporaryCredentials, AWSFailure>
         do throws(AWSFailure) { result = .success(try await lend(origin, at: now)) } catch { result = .failure(error) }
         let wasStopped = Task.isCancelled
         let (waiting, held) = state.withLock { state in
@@ -141,13 +141,13 @@ final class CredentialProvider: Sendable {
     /// After a failure while the old ones are still valid.
     private static let pause = Duration.seconds(30)
 
-    private func lend(_ origin: CredentialOrigin, at now: Timestamp) async throws(AWSFailure) -> LentCredentials {
+    private func lend(_ origin: CredentialOrigin, at now: Timestamp) async throws(AWSFailure) -> TemporaryCredentials {
         switch origin {
-        case .keys(let keys): return LentCredentials(credentials: keys, end: nil)
+        case .keys(let keys): return TemporaryCredentials(credentials: keys, end: nil)
         case .command(let line, let place):
             let command = CredentialCommand(line: line, place: place)
             let environment = environment.merging(["HOME": home]) { own, _ in own }
-            return try await OwnThread.run { () throws(AWSFailure) in try command.run(environment) }
+            return try await DedicatedThread.run { () throws(AWSFailure) in try command.run(environment) }
         case .role(let role, let lender):
             let holder = try await lend(lender, at: now).credentials
             return try await role.service.lend(role, to: holder, at: now, over: web)
@@ -193,7 +193,7 @@ final class CredentialProvider: Sendable {
     }
 }
 
-extension LentCredentials {
+extension TemporaryCredentials {
     /// A quarter of an hour before they expire, or after two thirds of a shorter time.
     fileprivate func renewal(at now: Timestamp) -> Timestamp {
         guard let end else { return Timestamp(milliseconds: .max) }

@@ -9,7 +9,7 @@ struct InstanceRole: Sendable {
     let web: WebClient
 
     /// - Throws: where the host is not such an instance, or has no role.
-    func lend() async throws(AWSFailure) -> LentCredentials {
+    func lend() async throws(AWSFailure) -> TemporaryCredentials {
         do throws(AWSFailure) { return try await credentials() } catch {
             throw Self.failure(error.message, isPassing: error.isPassing)
         }
@@ -22,12 +22,12 @@ struct InstanceRole: Sendable {
         return AWSFailure("there are no credentials: \(remedy) (\(reason))", isOurs: true, isPassing: isPassing)
     }
 
-    private func credentials() async throws(AWSFailure) -> LentCredentials {
+    private func credentials() async throws(AWSFailure) -> TemporaryCredentials {
         let token = try await ask("api/token", .PUT, ["x-aws-ec2-metadata-token-ttl-seconds": "60"])
         let proof = ["x-aws-ec2-metadata-token": String(decoding: token, as: UTF8.self)]
         let roles = "meta-data/iam/security-credentials/"
         let role = String(decoding: try await ask(roles, .GET, proof), as: UTF8.self)
-        guard let lent = LentCredentials(json: try await ask(roles + role, .GET, proof)) else {
+        guard let lent = TemporaryCredentials(json: try await ask(roles + role, .GET, proof)) else {
             throw AWSFailure("\(service) lends no credentials of the role \(role.prefix(100))")
         }
         return lent
@@ -75,7 +75,7 @@ struct ContainerService: Equatable, Sendable {
 
     private static let ownHosts = ["localhost", "::1", "169.254.170.2", "169.254.170.23", "fd00:ec2::23"]
 
-    func lend(over web: WebClient) async throws(AWSFailure) -> LentCredentials {
+    func lend(over web: WebClient) async throws(AWSFailure) -> TemporaryCredentials {
         var headers: [(name: String, value: String)] = []
         switch authorization {
         case .none: break
@@ -84,7 +84,7 @@ struct ContainerService: Equatable, Sendable {
         }
         let question = WebClient.Question(url: url, headers: headers, longestBody: WebClient.longestLoan)
         let answer = try await web.borrow(question, for: "credentials", of: url, within: .seconds(2))
-        guard let lent = LentCredentials(json: answer) else {
+        guard let lent = TemporaryCredentials(json: answer) else {
             throw AWSFailure("\(url) lends no credentials", isOurs: true)
         }
         return lent

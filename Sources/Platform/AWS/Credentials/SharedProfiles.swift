@@ -93,7 +93,7 @@ struct CredentialCommand {
     /// Runs it without a shell; it blocks.
     ///
     /// - Throws: how it failed. What it printed on standard error is where this program's is.
-    func run(_ environment: [String: String]) throws(AWSFailure) -> LentCredentials {
+    func run(_ environment: [String: String]) throws(AWSFailure) -> TemporaryCredentials {
         let (pid, output) = try start(["/usr/bin/timeout", "--signal=KILL", "\(Self.longestRun)"] + words, environment)
         let answer = [UInt8](unsafeUninitializedCapacity: Self.longestAnswer) { buffer, count in
             while count < buffer.count {
@@ -112,7 +112,7 @@ struct CredentialCommand {
         case 126, 127: throw failure("cannot run: there is no program \(words.first ?? "")")
         case let status: throw failure("ended with status \(status), see what it printed before this")
         }
-        guard let lent = LentCredentials(json: answer) else {
+        guard let lent = TemporaryCredentials(json: answer) else {
             throw failure("printed no credentials: it has to print JSON with Version 1")
         }
         return lent

@@ -32,7 +32,7 @@ struct TokenService: Hashable, Sendable {
         to holder: AWSCredentials,
         at now: Timestamp,
         over web: WebClient
-    ) async throws(AWSFailure) -> LentCredentials {
+    ) async throws(AWSFailure) -> TemporaryCredentials {
         let more = [("ExternalId", role.externalID), ("DurationSeconds", role.duration)]
         let request = request("AssumeRole", role, more)
         let signed: AWSRequest
@@ -45,7 +45,9 @@ struct TokenService: Hashable, Sendable {
     }
 
     /// Lends the credentials of a role to the holder of a token.
-    func lend(_ role: AssumedRole, for token: String, over web: WebClient) async throws(AWSFailure) -> LentCredentials {
+    func lend(_ role: AssumedRole, for token: String, over web: WebClient) async throws(AWSFailure)
+        -> TemporaryCredentials
+    {
         let request = request("AssumeRoleWithWebIdentity", role, [("WebIdentityToken", token)])
         return try await send(request, role, over: web)
     }
@@ -62,7 +64,7 @@ struct TokenService: Hashable, Sendable {
         _ request: AWSRequest,
         _ role: AssumedRole,
         over web: WebClient
-    ) async throws(AWSFailure) -> LentCredentials {
+    ) async throws(AWSFailure) -> TemporaryCredentials {
         let question = WebClient.Question(
             .POST,
             url: request.url,
@@ -82,7 +84,7 @@ struct TokenService: Hashable, Sendable {
                 status >= 500 || status == 429 || ["Throttling", "IDPCommunicationError"].contains(error?["Code"])
             throw failure(of: role, "\(error?["Code"] ?? "status \(status)")\(words)", isPassing: isPassing)
         }
-        guard let lent = LentCredentials(xml: answer.body) else {
+        guard let lent = TemporaryCredentials(xml: answer.body) else {
             throw failure(of: role, "the answer has no credentials", isPassing: false)
         }
         return lent
@@ -100,7 +102,7 @@ enum TokenFile {
     /// - Throws: why it cannot be read.
     static func read(_ path: String) async throws(AWSFailure) -> String {
         do throws(CryptographyError) {
-            let bytes = try await OwnThread.run { () throws(CryptographyError) in try PEMFile.read(path) }
+            let bytes = try await DedicatedThread.run { () throws(CryptographyError) in try PEMFile.read(path) }
             return String(decoding: bytes, as: UTF8.self).filter { !$0.isNewline }
         } catch {
             throw AWSFailure(error.message, isOurs: true)

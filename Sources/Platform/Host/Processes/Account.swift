@@ -46,7 +46,7 @@ package struct Account: Sendable {
     /// Does blocking work on files with this user's rights instead of the agent's: the owner of a directory can put a
     /// link into it that leads elsewhere.
     package func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async -> Value {
-        await OwnThread.run {
+        await DedicatedThread.run {
             // They apply to this thread only (setfsuid(2)), which ends with the work.
             _ = setfsgid(group)
             _ = setfsuid(id)

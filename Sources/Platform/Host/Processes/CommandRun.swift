@@ -34,12 +34,13 @@ package final class CommandRun: Sendable {
         output: @escaping @Sendable (ArraySlice<UInt8>) -> Void = { _ in }
     ) async -> CommandEnd {
         let hasStarted = DispatchSemaphore(value: 0)
-        guard OwnThread.startAtOnce({ [self] in work(hasStarted: hasStarted, admit: admit, output: output) }) else {
+        guard DedicatedThread.startAtOnce({ [self] in work(hasStarted: hasStarted, admit: admit, output: output) })
+        else {
             gone.store(true, ordering: .releasing)
             return .notStarted("the host has no free threads")
         }
         // Without it only the time for starting has no limit.
-        _ = OwnThread.startAtOnce { [self] in giveUp(waitingFor: hasStarted) }
+        _ = DedicatedThread.startAtOnce { [self] in giveUp(waitingFor: hasStarted) }
         return await end.value
     }
 

@@ -11,7 +11,7 @@ import Ports
 package enum HostView {
     /// Why commands of this process cannot reach the host's mounts; `nil` if they can. Blocks for a moment.
     package static func defect() async -> String? {
-        await OwnThread.run {
+        await DedicatedThread.run {
             do throws(PortError) {
                 try enter()
                 return nil

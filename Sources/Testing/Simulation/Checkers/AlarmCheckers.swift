@@ -25,7 +25,7 @@ struct NeverSilent: Checker {
 }
 
 /// 3.5: only a controller that leads, or led a moment ago, shows signs of life; otherwise the dead-man's switch would be useless.
-struct LifeSigns: Checker {
+struct Heartbeats: Checker {
     let rule = "3.5"
     private var log = LeadershipLog()
 

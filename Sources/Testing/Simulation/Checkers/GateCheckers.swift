@@ -56,7 +56,7 @@ struct HealthierTarget: Checker {
 
 extension HealthierTarget.Doubt {
     func holdsSourceForHealthy(in world: World) -> Bool {
-        (world.store.state.board.opinions(of: leader) ?? []).contains {
+        (world.store.state.snapshot.opinions(of: leader) ?? []).contains {
             $0.application == proposal.application && $0.region == proposal.source && $0.verdict == .healthy
         }
     }

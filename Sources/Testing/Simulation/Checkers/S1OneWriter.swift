@@ -41,7 +41,7 @@ struct HeldUntilDeclared: Checker {
         switch record.event {
         case .controllers(.restored):
             let hold = world.setting.detection.handOver.longestHold + .seconds(5)
-            for application in world.store.state.board.applications.keys {
+            for application in world.store.state.snapshot.applications.keys {
                 oldLeasesEnd[application] = world.scheduler.now + hold
             }
         case .failover(.proposalOpened(let proposal)):

@@ -20,7 +20,7 @@ struct EnoughVotes: Checker {
         let votes = (standing[proposal.application] ?? [:]).values.filter {
             $0.proposal == proposal.number && $0.epoch == proposal.epoch
         }
-        let set = world.store.state.board.controllerSet
+        let set = world.store.state.snapshot.controllerSet
         let voters = Set(votes.map(\.controller))
         guard !set.isMajority(where: voters.contains) else { return nil }
         return "epoch \(proposal.epoch.next) of \(proposal.application) has \(votes.count) votes of \(set.majority)"
@@ -47,7 +47,7 @@ struct AgreedByMajority: Checker {
             case .scenario(let id, _) = proposal.cause,
             let verdicts = world.setting.plan(of: proposal.application).scenario(id)?.when.verdicts
         else { return nil }
-        let set = world.store.state.board.controllerSet
+        let set = world.store.state.snapshot.controllerSet
         let agreeing = set.members.count { holds($0, verdicts, on: proposal, world) }
         guard agreeing < set.majority else { return nil }
         return "\(proposal.source) is given up, but only \(agreeing) of \(set.members.count) controllers agree"

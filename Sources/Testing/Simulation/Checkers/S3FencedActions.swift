@@ -55,7 +55,7 @@ struct FencedActions: Checker {
         return nil
     }
 
-    private mutating func judge(_ order: HookOrder, on agent: AgentID, _ world: World) -> String? {
+    private mutating func judge(_ order: HookRequest, on agent: AgentID, _ world: World) -> String? {
         let place = Place(agent: agent, application: order.application)
         let known = orders[place] ?? HighestSeen(application: order.application)
         guard order.term >= known.term, order.epoch >= known.epoch else {
@@ -100,7 +100,7 @@ struct OnlyGrowing: Checker {
     private var epochs: [ApplicationID: Epoch] = [:]
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
-        if case .storeWentBack = event { goBack(to: world.store.state.board) }
+        if case .storeWentBack = event { goBack(to: world.store.state.snapshot) }
         guard case .journalled(let record) = event else { return nil }
         guard record.term >= term else { return "the journal went back from term \(term) to \(record.term)" }
         // The records after the backup are lost, and only those may be.
@@ -119,11 +119,11 @@ struct OnlyGrowing: Checker {
         }
     }
 
-    private mutating func goBack(to board: Board) {
-        term = min(term, board.term)
-        position = min(position, board.position)
+    private mutating func goBack(to snapshot: CoordinationSnapshot) {
+        term = min(term, snapshot.term)
+        position = min(position, snapshot.position)
         for (application, epoch) in epochs {
-            epochs[application] = min(epoch, board.applications[application]?.assignment.epoch ?? 0)
+            epochs[application] = min(epoch, snapshot.applications[application]?.assignment.epoch ?? 0)
         }
     }
 
@@ -142,7 +142,7 @@ struct LeadershipLog {
 
     mutating func note(_ world: World) {
         if let leader { ledUntil[leader] = max(ledUntil[leader] ?? .boot, seenLeading) }
-        leader = world.store.outages == 0 ? world.store.state.board.leader : nil
+        leader = world.store.outages == 0 ? world.store.state.snapshot.leader : nil
         if leader != nil { seenLeading = world.scheduler.now }
     }
 

@@ -9,7 +9,7 @@ struct NothingTwice: Checker {
     private var ran: Set<HookKey> = []
     /// Hooks that were running when their agent ended: their outcome is unknown.
     private var doubtful: Set<Work> = []
-    private var underWay: [HookKey: (order: HookOrder, agent: AgentID)] = [:]
+    private var underWay: [HookKey: (order: HookRequest, agent: AgentID)] = [:]
 
     private struct Work: Hashable {
         var execution: ExecutionID
@@ -17,7 +17,7 @@ struct NothingTwice: Checker {
         /// A compensation may run the same hook as the step.
         var hook: HookName
 
-        init(_ order: HookOrder) {
+        init(_ order: HookRequest) {
             execution = order.key.execution
             step = order.key.step
             hook = order.hook
@@ -55,7 +55,7 @@ struct NothingTwice: Checker {
         }
     }
 
-    private mutating func judge(_ order: HookOrder, on agent: AgentID) -> String? {
+    private mutating func judge(_ order: HookRequest, on agent: AgentID) -> String? {
         let key = order.key
         guard begun.contains(key) else {
             return "\(agent) runs \(key.execution) \(key.step), try \(key.attempt), which no record announced"
@@ -149,7 +149,7 @@ struct JournalTellsAll: Checker {
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         if case .storeWentBack = event {
-            begin(with: world.store.journal, before: world.store.state.board.position.next)
+            begin(with: world.store.journal, before: world.store.state.snapshot.position.next)
         }
         guard case .journalled(let record) = event else { return nil }
         if case .controllers(.restored) = record.event { begin(with: world.store.journal, before: record.position) }
@@ -172,12 +172,13 @@ struct JournalTellsAll: Checker {
 
     private func compare(_ application: ApplicationID, _ world: World) -> String? {
         guard let state = told.applications[application],
-            let board = world.store.state.board.applications[application]
+            let snapshot = world.store.state.snapshot.applications[application]
         else { return nil }
-        if state.assignment.epoch != board.assignment.epoch || state.assignment.region != board.assignment.region {
-            return "the journal has \(application) in \(state.assignment), the store in \(board.assignment)"
+        if state.assignment.epoch != snapshot.assignment.epoch || state.assignment.region != snapshot.assignment.region
+        {
+            return "the journal has \(application) in \(state.assignment), the store in \(snapshot.assignment)"
         }
-        guard state.openProposal?.number != board.openProposal?.number else { return nil }
+        guard state.openProposal?.number != snapshot.openProposal?.number else { return nil }
         return "the journal and the store differ about the open proposal of \(application)"
     }
 }

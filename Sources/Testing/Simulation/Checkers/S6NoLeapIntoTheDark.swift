@@ -126,7 +126,7 @@ struct StatedLoss: Checker {
     }
 }
 
-extension OperatorOrder {
+extension Attribution {
     /// The largest loss that is accepted; `nil` if the order does not name one.
     var mostLoss: Duration? { overrides.contains(.unknownLoss) ? .seconds(Int64.max) : acceptedLoss }
 }

@@ -12,7 +12,7 @@ final class AgentWire: ControllerLink, @unchecked Sendable {
     private let input: AsyncStream<ControllerLinkEvent>.Continuation
     private unowned let world: World
     private var connections: [ControllerID: Connection] = [:]
-    private var diary = CheckDiary()
+    private var diary = CheckLog()
 
     init(of host: AgentHost, hello: AgentHello, process: SimulatedProcess, world: World) {
         self.host = host

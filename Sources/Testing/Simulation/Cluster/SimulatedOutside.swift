@@ -56,7 +56,7 @@ extension SimulatedWeb {
 }
 
 /// The plans that people may apply, by the text that represents them.
-final class PlanShelf: PlanParser, @unchecked Sendable {
+final class PlanCatalog: PlanParser, @unchecked Sendable {
     private var plans: [String: Plan] = [:]
 
     /// - Returns: the text to apply the plan with.

@@ -10,7 +10,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     private let process: SimulatedProcess
     /// It reports another region than its own, as with an outdated file: lint refuses what it can see.
     private let hidesItsPlace: Bool
-    private let feed: BoardFeed
+    private let feed: SnapshotFeed
     private var newestSent: UInt64 = 0
     private var newestTold: UInt64 = 0
 
@@ -28,10 +28,10 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         self.site = site
         self.process = process
         self.hidesItsPlace = hidesItsPlace
-        feed = BoardFeed(server.state.board)
+        feed = SnapshotFeed(server.state.snapshot)
         network.whenHealed { [weak self] in
             guard let self, self.process.isAlive else { return }
-            self.tell(self.server.state.board)
+            self.tell(self.server.state.snapshot)
         }
     }
 
@@ -39,7 +39,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
 
     var beats: Bool { process.isRunning && server.outages == 0 && network.canTalk(site, .store) }
 
-    func tell(_ board: Board) {
+    func tell(_ snapshot: CoordinationSnapshot) {
         newestSent += 1
         let number = newestSent
         guard network.reaches(.store, site) else { return }
@@ -48,7 +48,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
                 return
             }
             self.newestTold = number
-            self.feed.tell(board)
+            self.feed.tell(snapshot)
         }
     }
 
@@ -58,7 +58,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     private func ask<Answer: Sendable>(
         isWrite: Bool = true,
         claimant: ControllerProcess? = nil,
-        _ body: @escaping (inout CoordinationState, inout [JournalRecord]) throws(BoardRefusal) -> Answer
+        _ body: @escaping (inout CoordinationState, inout [JournalRecord]) throws(StoreRefusal) -> Answer
     ) async throws(PortError) -> Answer {
         let gone = Result<Answer, PortError>.failure(PortError(.unavailable, "the process is gone"))
         let result = await process.wait(orWhenGone: gone) { answer in
@@ -88,22 +88,22 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
 
     func register(_ controller: ControllerID, at place: ControllerPlace) async throws(PortError) -> Registration {
         let told = hidesItsPlace ? ControllerPlace(region: RegionID("beside-\(controller)")) : place
-        return try await ask { state, _ throws(BoardRefusal) in
+        return try await ask { state, _ throws(StoreRefusal) in
             let process = state.register(controller, at: told)
             return Registration(
                 process: process,
-                board: state.board,
+                snapshot: state.snapshot,
                 longestTerms: state.longestTerms
             )
         }
     }
 
     func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
-        try await ask(claimant: process) { state, _ throws(BoardRefusal) in try state.campaign(process) }
+        try await ask(claimant: process) { state, _ throws(StoreRefusal) in try state.campaign(process) }
     }
 
     func resign(_ process: ControllerProcess, term: Term) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in state.resign(process, term: term) }
+        try await ask { state, _ throws(StoreRefusal) in state.resign(process, term: term) }
     }
 
     func append(
@@ -111,7 +111,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         by process: ControllerProcess,
         term: Term
     ) async throws(PortError) -> [JournalRecord] {
-        try await ask(claimant: process) { state, journal throws(BoardRefusal) in
+        try await ask(claimant: process) { state, journal throws(StoreRefusal) in
             let records = try state.append(events, by: process, term: term)
             journal += isPlanted(.acknowledgedRecordsAreLost) ? records.dropLast() : records
             return records
@@ -119,7 +119,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     }
 
     func cast(_ vote: Vote) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in try state.cast(vote) }
+        try await ask { state, _ throws(StoreRefusal) in try state.cast(vote) }
     }
 
     func withdraw(
@@ -127,40 +127,40 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         application: ApplicationID,
         epoch: Epoch
     ) async throws(PortError) -> VoteSequence {
-        try await ask { state, _ throws(BoardRefusal) in
+        try await ask { state, _ throws(StoreRefusal) in
             try state.withdraw(process, application: application, epoch: epoch)
         }
     }
 
     func raiseLeaseTerms(to terms: LeaseTerms) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in state.raiseLeaseTerms(to: terms) }
+        try await ask { state, _ throws(StoreRefusal) in state.raiseLeaseTerms(to: terms) }
     }
 
     func leave(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in try state.leave(handOver, by: process) }
+        try await ask { state, _ throws(StoreRefusal) in try state.leave(handOver, by: process) }
     }
 
     func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in try state.forget(handOver, of: owner, by: process) }
+        try await ask { state, _ throws(StoreRefusal) in try state.forget(handOver, of: owner, by: process) }
     }
 
     func recordOldGrantsEnded(
         by process: ControllerProcess,
         before version: ControllerSetVersion
     ) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in
+        try await ask { state, _ throws(StoreRefusal) in
             try state.recordOldGrantsEnded(by: process, before: version)
         }
     }
 
     func publish(_ publication: Publication, by process: ControllerProcess) async throws(PortError) {
-        try await ask { state, _ throws(BoardRefusal) in try state.publish(publication, by: process) }
+        try await ask { state, _ throws(StoreRefusal) in try state.publish(publication, by: process) }
     }
 
-    func boards() -> AsyncStream<Board> { feed.boards() }
+    func boards() -> AsyncStream<CoordinationSnapshot> { feed.boards() }
 
     func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
-        try await ask(isWrite: false) { _, journal throws(BoardRefusal) in
+        try await ask(isWrite: false) { _, journal throws(StoreRefusal) in
             Array(journal.dropFirst(Int(position.rawValue)).prefix(max(0, limit)))
         }
     }

@@ -24,7 +24,7 @@ package struct SeededRandom: RandomNumberGenerator, Sendable {
         case network
         case store
         case hosts
-        case people
+        case operators
         case programs
         case disks
     }

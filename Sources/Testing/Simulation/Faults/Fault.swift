@@ -55,19 +55,19 @@ package enum Fault: Hashable, Sendable {
     /// Another program writes another text beside an application's record, or removes it.
     case tokenReplaced(ApplicationID, by: String?)
 
-    case ordered(OperatorOrderKind, ApplicationID)
-    case controllersOrdered(ControllersOrder)
+    case ordered(OperatorActionKind, ApplicationID)
+    case controllersOrdered(ControllerSetChange)
 }
 
 /// A person's order about the controllers.
-package enum ControllersOrder: Hashable, Sendable {
+package enum ControllerSetChange: Hashable, Sendable {
     case exactly(ControllerChange)
     /// A change to a set of this size that is valid where it is ordered; `choice` selects one of them.
     case toSize(Int, choice: Int)
 }
 
 /// A person's order that may come at any time.
-package enum OperatorOrderKind: Hashable, Sendable {
+package enum OperatorActionKind: Hashable, Sendable {
     case failover(RegionID?)
     case switchover(RegionID?)
     case failback

@@ -19,8 +19,8 @@ package struct Setting: Hashable, Sendable {
     package var detection: Detection
     package var mode: Scenario.Mode = .automatic
     package var rpo: Duration = .seconds(60)
-    package var network = NetworkWeather()
-    package var store = StoreWeather()
+    package var network = NetworkConditions()
+    package var store = StoreConditions()
     /// Agents of a version that does not know proposals: only the votes keep two regions apart.
     package var hidesProposals = false
     /// Clocks run wrong by at most this many millionths.
@@ -170,8 +170,8 @@ package struct Setting: Hashable, Sendable {
         return detection
     }
 
-    private static func weather(_ random: inout SeededRandom) -> NetworkWeather {
-        NetworkWeather(
+    private static func weather(_ random: inout SeededRandom) -> NetworkConditions {
+        NetworkConditions(
             delay: random.pick([.milliseconds(1)...(.milliseconds(5)), .milliseconds(20)...(.milliseconds(80))]),
             loss: random.pick([0, 0, 0.02, 0.1]),
             duplicates: random.pick([0, 0, 0.1]),
@@ -179,8 +179,8 @@ package struct Setting: Hashable, Sendable {
         )
     }
 
-    private static func storeWeather(_ random: inout SeededRandom) -> StoreWeather {
-        StoreWeather(
+    private static func storeWeather(_ random: inout SeededRandom) -> StoreConditions {
+        StoreConditions(
             delay: random.pick([.milliseconds(1)...(.milliseconds(3)), .milliseconds(10)...(.milliseconds(60))]),
             loss: random.pick([0, 0, 0.02, 0.1]),
             slow: random.pick([0, 0, 0.02, 0.1])

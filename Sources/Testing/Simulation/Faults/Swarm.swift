@@ -180,11 +180,11 @@ package struct Swarm {
         return one(.agentRecordDamaged(agent()), atMost: .seconds(20))
     }
 
-    private mutating func move() -> OperatorOrderKind {
+    private mutating func move() -> OperatorActionKind {
         random.pick([.failover(nil), .switchover(nil), .failback, .switchover(random.pick(setting.databaseRegions))])
     }
 
-    private mutating func controllersOrder() -> ControllersOrder {
+    private mutating func controllersOrder() -> ControllerSetChange {
         .toSize(random.pick([1, 3, 3, 5]), choice: random.number(in: 0...99))
     }
 

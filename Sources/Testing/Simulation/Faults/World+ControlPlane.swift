@@ -3,11 +3,11 @@ import OperatorAPI
 
 // People who change the controller set, as an operator with sense would.
 extension World {
-    func change(_ order: ControllersOrder) {
+    func change(_ order: ControllerSetChange) {
         switch order {
         case .exactly(let change): ask(change)
         case .toSize(let size, let choice):
-            if store.state.board.controllerSet.outgoing != nil { return ask(.cancel) }
+            if store.state.snapshot.controllerSet.outgoing != nil { return ask(.cancel) }
             let changes = soundChanges(to: size)
             if !changes.isEmpty { ask(changes[choice % changes.count]) }
         }
@@ -20,7 +20,7 @@ extension World {
     /// The orders that make a set of this many in which no region holds a majority, and a single one does not stand
     /// where the application may be (safety contract, 3.3).
     private func soundChanges(to size: Int) -> [ControllerChange] {
-        let present = store.state.board.controllerSet.members
+        let present = store.state.snapshot.controllerSet.members
         let outside = controllers.filter { !$0.isGone }.map(\.id).filter { !present.contains($0) }
         var changes: [(ControllerChange, [ControllerID])] = []
         if size > present.count {
@@ -72,7 +72,7 @@ extension World {
     /// is off, they cannot use it.
     func breakGlass(at id: ControllerID, declaring: Bool) {
         guard store.outages > 0, controlPlaneLosses == 0, let survivor = controller(id), survivor.isUp,
-            store.state.board.controllerSet.everyone.contains(id), setting.founders.count > 1
+            store.state.snapshot.controllerSet.everyone.contains(id), setting.founders.count > 1
         else { return }
         survivor.stopController()
         if declaring { rememberWhereWritesGo() }
@@ -90,8 +90,8 @@ extension World {
     }
 
     private func rememberWhereWritesGo() {
-        for (application, board) in store.state.board.applications where !isHeld(application) {
-            lastKnown[application] = board.assignment.region
+        for (application, snapshot) in store.state.snapshot.applications where !isHeld(application) {
+            lastKnown[application] = snapshot.assignment.region
         }
     }
 
@@ -113,11 +113,12 @@ extension World {
 
     /// Whether a restored application still waits for the declaration of its active region.
     func isHeld(_ application: ApplicationID) -> Bool {
-        guard let heldEpoch = store.restoration?.heldEpoch, let board = store.state.board.applications[application]
+        guard let heldEpoch = store.restoration?.heldEpoch,
+            let snapshot = store.state.snapshot.applications[application]
         else {
             return false
         }
-        return board.assignment.epoch == heldEpoch
+        return snapshot.assignment.epoch == heldEpoch
     }
 }
 

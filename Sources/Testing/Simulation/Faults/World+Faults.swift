@@ -117,8 +117,8 @@ extension World {
 
     /// Ends all faults, and bad weather too.
     func calmDown() {
-        network.weather = NetworkWeather(delay: .milliseconds(1)...(.milliseconds(5)))
-        store.weather = StoreWeather()
+        network.weather = NetworkConditions(delay: .milliseconds(1)...(.milliseconds(5)))
+        store.weather = StoreConditions()
         healEverything()
     }
 
@@ -148,7 +148,7 @@ extension World {
 
     // MARK: People
 
-    private func order(_ kind: OperatorOrderKind, for application: ApplicationID) {
+    private func order(_ kind: OperatorActionKind, for application: ApplicationID) {
         ask(commands(kind, application), by: "ada")
     }
 
@@ -156,7 +156,7 @@ extension World {
         for command in commands { leader?.ask(command, by: name) }
     }
 
-    private func commands(_ kind: OperatorOrderKind, _ application: ApplicationID) -> [OperatorCommand] {
+    private func commands(_ kind: OperatorActionKind, _ application: ApplicationID) -> [OperatorCommand] {
         switch kind {
         case .failover(let target): [.move(move(.failover, application, to: target))]
         case .switchover(let target): [.move(move(.switchover, application, to: target))]
@@ -178,8 +178,8 @@ extension World {
         }
     }
 
-    private func move(_ kind: MoveOrder.Kind, _ application: ApplicationID, to target: RegionID?) -> MoveOrder {
-        MoveOrder(kind: kind, application: application, target: target, reason: "an order")
+    private func move(_ kind: MoveRequest.Kind, _ application: ApplicationID, to target: RegionID?) -> MoveRequest {
+        MoveRequest(kind: kind, application: application, target: target, reason: "an order")
     }
 
     func applyPlan(of application: ApplicationID, draft: Int) -> OperatorCommand {

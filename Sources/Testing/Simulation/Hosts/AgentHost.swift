@@ -142,7 +142,7 @@ final class AgentHost: @unchecked Sendable {
     private func ports(
         _ process: SimulatedProcess,
         _ wire: AgentWire,
-        _ recollection: GuardianRecollection
+        _ recollection: SavedLeaseState
     ) -> AgentPorts {
         AgentPorts(
             time: ProcessTime(clock: clock, process: process),
@@ -234,7 +234,7 @@ struct SimulatedHooks: HookRunner {
     var hooks: [HookName] { Self.names }
     var ledger: HookLedgerID { host.disk.ledger }
 
-    func carryOut(_ order: HookOrder, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
+    func carryOut(_ order: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
         if let known = host.disk.hooks[order.key] { return HookStatus(key: order.key, state: known) }
         guard order.isRemembered(in: ledger) else { return HookStatus(key: order.key, state: .interrupted) }
         guard order.purpose == .run else { return HookStatus(key: order.key, state: .notStarted) }

@@ -22,11 +22,11 @@ final class HostDisk: @unchecked Sendable {
     init(random: SeededRandom) { self.random = random }
 
     /// The state with which the next process of the agent begins; `nil` if the files cannot be read: then it must not begin.
-    func recollect(at time: Timestamp) -> GuardianRecollection? {
+    func recollect(at time: Timestamp) -> SavedLeaseState? {
         guard damages == 0 else { return nil }
         // A number that no process had before the disk was lost either.
         process = max(process.next, .first(at: time))
-        return GuardianRecollection(
+        return SavedLeaseState(
             process: process,
             seen: seen.values.sorted { $0.application < $1.application },
             inherited: inherited.values.sorted { $0.application < $1.application }
@@ -77,12 +77,12 @@ final class HostDisk: @unchecked Sendable {
 }
 
 /// The disk as an agent's process writes it.
-struct SimulatedMemory: GuardianMemory {
+struct SimulatedMemory: LeaseStateStore {
     let host: AgentHost
-    let recollection: GuardianRecollection
+    let recollection: SavedLeaseState
     let process: SimulatedProcess
 
-    func recall() async throws(PortError) -> GuardianRecollection { recollection }
+    func recall() async throws(PortError) -> SavedLeaseState { recollection }
 
     func remember(_ seen: HighestSeen) async throws(PortError) {
         try await write { disk throws(PortError) in try disk.remember(seen) }

@@ -17,7 +17,7 @@ struct SimulatedChecks: CheckRunner {
 }
 
 /// An agent process's reports on its checks, as far as the judgement of a later `up` needs them.
-struct CheckDiary {
+struct CheckLog {
     private struct Subject: Hashable {
         var application: ApplicationID
         var check: CheckID

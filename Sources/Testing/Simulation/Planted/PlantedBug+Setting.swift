@@ -76,7 +76,11 @@ extension Setting {
             detection.lease.ttl = .seconds(12)
         case .healedRegionsAreMoved: detection.recover = .seconds(15)
         case .anybodyWritesTheJournal:
-            store = StoreWeather(delay: .milliseconds(5)...(.milliseconds(300)), leaderSilence: .seconds(5), slow: 0.4)
+            store = StoreConditions(
+                delay: .milliseconds(5)...(.milliseconds(300)),
+                leaderSilence: .seconds(5),
+                slow: 0.4
+            )
         case .effectsBeforeRecords: store.delay = .milliseconds(20)...(.milliseconds(60))
         case .coolDownIsIgnored: detection.coolDown = .seconds(300)
         case .gatesAreNotSeenAgain:

@@ -8,7 +8,7 @@ package final class Simulation {
     package let faults: [TimedFault]
     private let span: Duration
     private let world: World
-    private let people: People
+    private let operators: SimulatedOperators
     private var checkers: Checkers
     private var broken: Violation?
     private var report: RunReport
@@ -16,7 +16,7 @@ package final class Simulation {
     /// When the last proposal was opened: a cool-down may be counted from then.
     private var lastProposal: Instant?
     /// The faults for a planted bug.
-    private var ordeal: Ordeal?
+    private var ordeal: FaultSchedule?
     private let tell: ((Duration, WorldEvent) -> Void)?
 
     /// - Parameters:
@@ -35,7 +35,7 @@ package final class Simulation {
         self.span = span
         self.tell = tell
         world = World(setting, isTraced: tell != nil)
-        people = People(world)
+        operators = SimulatedOperators(world)
         checkers = Checkers(setting)
         start = world.scheduler.now
         report = RunReport(seed: setting.seed)
@@ -105,7 +105,7 @@ package final class Simulation {
     private func setUp() {
         world.calmDown()
         world.begin()
-        people.setUp()
+        operators.setUp()
         if run(atMost: .seconds(180), until: { world.isWell }) == nil {
             fail("L1", "did not come up: \(world.troubles)")
         }
@@ -115,7 +115,7 @@ package final class Simulation {
     private func strike() {
         world.store.firstBackup = world.store.journal.count
         world.stormUp()
-        ordeal = PlantedBug.sought.map { Ordeal($0, in: world) }
+        ordeal = PlantedBug.sought.map { FaultSchedule($0, in: world) }
         ordeal?.begin()
         for timed in faults {
             world.scheduler.after(timed.at) { self.world.strike(timed) }
@@ -128,7 +128,7 @@ package final class Simulation {
         guard broken == nil else { return }
         world.happen(.stormEnded)
         world.calmDown()
-        people.clearUp()
+        operators.clearUp()
         if run(atMost: .seconds(240), until: { world.isWell }) == nil {
             fail("L1", "does not recover: \(world.troubles)")
         }
@@ -144,7 +144,7 @@ package final class Simulation {
         run(for: max(coolDownLeft, longestHandOver) + .seconds(10))
         guard broken == nil else { return }
         world.strike(TimedFault(at: .zero, .powerLoss(source)))
-        let leaderChange: Duration = world.store.state.board.controllerSet.members.count > 1 ? .seconds(4) : .zero
+        let leaderChange: Duration = world.store.state.snapshot.controllerSet.members.count > 1 ? .seconds(4) : .zero
         guard let took = run(atMost: bound + leaderChange, until: { world.activeRegion(of: application) != source })
         else {
             return fail(

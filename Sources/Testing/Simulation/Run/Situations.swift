@@ -54,7 +54,7 @@ package struct Situations: Hashable, Sendable {
 
 extension World {
     private func isServing(_ region: RegionID) -> Bool {
-        store.state.board.applications.values.contains { $0.assignment.region == region }
+        store.state.snapshot.applications.values.contains { $0.assignment.region == region }
     }
 
     fileprivate func isServing(_ agent: AgentID) -> Bool { self.agent(agent).map { isServing($0.region) } ?? false }

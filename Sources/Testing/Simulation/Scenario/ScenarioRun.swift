@@ -4,7 +4,7 @@ import Domain
 package final class ScenarioRun {
     private let script: Script
     private let world: World
-    private let people: People
+    private let operators: SimulatedOperators
     private let tell: ((Duration, WorldEvent) -> Void)?
     private var checkers: Checkers
     private var teller = StoryTeller()
@@ -22,7 +22,7 @@ package final class ScenarioRun {
         self.script = script
         self.tell = tell
         world = World(script.setting, isTraced: tell != nil)
-        people = People(world)
+        operators = SimulatedOperators(world)
         checkers = Checkers(script.setting)
         chronicle = Chronicle(script.setting, homes: [:])
     }
@@ -77,7 +77,7 @@ package final class ScenarioRun {
     private func setUp() {
         world.calmDown()
         world.begin()
-        people.setUp()
+        operators.setUp()
         let limit = world.scheduler.now + .seconds(180)
         while checkers.violation == nil, !world.isWell, world.scheduler.now < limit { run(for: .milliseconds(200)) }
         // Late events of the setup happen before the story begins.

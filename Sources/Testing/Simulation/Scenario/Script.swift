@@ -100,7 +100,7 @@ struct ScriptReader {
         let names = ScriptNames(try settledSetting(line))
         let cueTime: CueTime
         if let time { cueTime = time } else { cueTime = .when(try Occasion.sequence(&line)) }
-        let deed = try DeedReader(names: names, earlier: cues).read(&line)
+        let deed = try ScriptActionReader(names: names, earlier: cues).read(&line)
         try line.end()
         cues.append(Cue(time: cueTime, deed: deed, text: line.text, line: line.number))
     }

@@ -115,7 +115,7 @@ struct SettingDraft {
         try line.require("to")
         let longest = try line.duration()
         guard shortest <= longest else { throw line.error("\(shortest.text) is more than \(longest.text): swap them") }
-        var weather = NetworkWeather(delay: shortest...longest)
+        var weather = NetworkConditions(delay: shortest...longest)
         while line.take(",") {
             let part = try line.percentage()
             switch try line.word("lost, twice or late") {

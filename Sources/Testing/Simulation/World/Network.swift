@@ -10,13 +10,13 @@ final class Network {
 
     private let scheduler: Scheduler
     private var random: SeededRandom
-    var weather: NetworkWeather
+    var weather: NetworkConditions
     /// How many faults cut a path now: one that heals does not heal another's cut.
     private var cuts: [Path: Int] = [:]
     private var slowness: [Path: Duration] = [:]
     private var healers: [() -> Void] = []
 
-    init(_ scheduler: Scheduler, random: SeededRandom, weather: NetworkWeather) {
+    init(_ scheduler: Scheduler, random: SeededRandom, weather: NetworkConditions) {
         self.scheduler = scheduler
         self.random = random
         self.weather = weather
@@ -89,7 +89,7 @@ final class Network {
 }
 
 /// The constant effects of the network on messages.
-package struct NetworkWeather: Hashable, Sendable {
+package struct NetworkConditions: Hashable, Sendable {
     /// Between two sites.
     package var delay: ClosedRange<Duration> = .milliseconds(1)...(.milliseconds(5))
     /// Probability that a message is lost.

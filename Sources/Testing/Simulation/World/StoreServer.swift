@@ -14,7 +14,7 @@ final class StoreServer {
     private let founders: ControllerSetDescription
     private let scheduler: Scheduler
     private var random: SeededRandom
-    var weather: StoreWeather
+    var weather: StoreConditions
     /// Nothing is answered while this is positive.
     var outages = 0
     /// Nothing can be written while this is positive.
@@ -29,13 +29,13 @@ final class StoreServer {
     /// Is called for every change of the journal and of the board.
     var observer: (StoreChange) -> Void = { _ in }
 
-    init(_ scheduler: Scheduler, random: SeededRandom, weather: StoreWeather, controllers: [ControllerID]) {
+    init(_ scheduler: Scheduler, random: SeededRandom, weather: StoreConditions, controllers: [ControllerID]) {
         self.scheduler = scheduler
         self.random = random
         self.weather = weather
         let members = ControllerSetDescription(version: 1, members: controllers.sorted())
         founders = members
-        state = CoordinationState(board: Board(controllerSet: members))
+        state = CoordinationState(snapshot: CoordinationSnapshot(controllerSet: members))
     }
 
     // MARK: Sessions
@@ -46,8 +46,8 @@ final class StoreServer {
     /// A leader that is silent for long enough loses its leadership, and the publications of silent controllers vanish
     /// (safety contract, 3.1 rule 0).
     private func expireSessions() {
-        if state.board.leader != nil, scheduler.now - renewedAt >= weather.leaderSilence { endLeadership() }
-        let before = state.board
+        if state.snapshot.leader != nil, scheduler.now - renewedAt >= weather.leaderSilence { endLeadership() }
+        let before = state.snapshot
         for controller in sessions.keys.sorted() {
             guard let session = sessions[controller], !session.beats else {
                 silentSince[controller] = nil
@@ -55,10 +55,10 @@ final class StoreServer {
             }
             let since = silentSince[controller] ?? scheduler.now
             silentSince[controller] = since
-            if scheduler.now - since >= Self.sessionTimeout { state.board.publications[controller] = nil }
+            if scheduler.now - since >= Self.sessionTimeout { state.snapshot.publications[controller] = nil }
         }
-        guard state.board != before else { return }
-        observer(StoreChange(before: before, after: state.board, records: []))
+        guard state.snapshot != before else { return }
+        observer(StoreChange(before: before, after: state.snapshot, records: []))
         tellSessions()
     }
 
@@ -97,11 +97,11 @@ final class StoreServer {
         controllers: [ControllerID]? = nil,
         at time: Timestamp
     ) -> Bool {
-        let before = state.board
-        var older = CoordinationState(board: Board(controllerSet: founders))
+        let before = state.snapshot
+        var older = CoordinationState(snapshot: CoordinationSnapshot(controllerSet: founders))
         for record in journal.prefix(kept) { older.replay(record) }
         older.processes = state.processes
-        let members = controllers ?? older.board.controllerSet.outgoing ?? older.board.controllerSet.members
+        let members = controllers ?? older.snapshot.controllerSet.outgoing ?? older.snapshot.controllerSet.members
         let restoration = Restoration(
             by: operators,
             reason: reason,
@@ -117,13 +117,13 @@ final class StoreServer {
         appendedAt.removeSubrange(kept...)
         journal.append(record)
         appendedAt.append(scheduler.now)
-        observer(StoreChange(before: before, after: state.board, records: [record]))
+        observer(StoreChange(before: before, after: state.snapshot, records: [record]))
         return true
     }
 
     /// Sends the board to everybody who watches it.
     func tellSessions() {
-        for controller in sessions.keys.sorted() { sessions[controller]?.tell(state.board) }
+        for controller in sessions.keys.sorted() { sessions[controller]?.tell(state.snapshot) }
     }
 
     // MARK: Requests
@@ -132,26 +132,26 @@ final class StoreServer {
     func serve<Answer>(
         isWrite: Bool,
         claimant: ControllerProcess?,
-        _ body: (inout CoordinationState, inout [JournalRecord]) throws(BoardRefusal) -> Answer
+        _ body: (inout CoordinationState, inout [JournalRecord]) throws(StoreRefusal) -> Answer
     ) -> Result<Answer, PortError> {
         expireSessions()
         guard outages == 0 else { return .failure(PortError(.unavailable, "the store is down")) }
         guard !isWrite || fullDisks == 0 else { return .failure(PortError(.unavailable, "the store's disk is full")) }
-        let before = (board: state.board, records: journal.count)
-        do throws(BoardRefusal) {
+        let before = (snapshot: state.snapshot, records: journal.count)
+        do throws(StoreRefusal) {
             let answer = try body(&state, &journal)
             if let claimant, state.leads(claimant) { renewedAt = scheduler.now }
-            observe(before.board, newRecordsFrom: before.records)
+            observe(before.snapshot, newRecordsFrom: before.records)
             return .success(answer)
         } catch {
             return .failure(PortError(.conditionFailed, error.message))
         }
     }
 
-    private func observe(_ before: Board, newRecordsFrom start: Int) {
+    private func observe(_ before: CoordinationSnapshot, newRecordsFrom start: Int) {
         for _ in appendedAt.count..<max(appendedAt.count, journal.count) { appendedAt.append(scheduler.now) }
-        guard state.board != before || journal.count > start else { return }
-        observer(StoreChange(before: before, after: state.board, records: Array(journal[start...])))
+        guard state.snapshot != before || journal.count > start else { return }
+        observer(StoreChange(before: before, after: state.snapshot, records: Array(journal[start...])))
         tellSessions()
     }
 
@@ -170,18 +170,18 @@ final class StoreServer {
 protocol StoreSession: AnyObject {
     /// Whether its beats reach the store now.
     var beats: Bool { get }
-    func tell(_ board: Board)
+    func tell(_ snapshot: CoordinationSnapshot)
 }
 
 /// The changes of one transaction.
 struct StoreChange {
-    var before: Board
-    var after: Board
+    var before: CoordinationSnapshot
+    var after: CoordinationSnapshot
     var records: [JournalRecord]
 }
 
 /// The constant effects of the way to the store on requests.
-package struct StoreWeather: Hashable, Sendable {
+package struct StoreConditions: Hashable, Sendable {
     package var delay: ClosedRange<Duration> = .milliseconds(1)...(.milliseconds(5))
     /// Probability that a request, or its answer, is lost.
     package var loss = 0.0

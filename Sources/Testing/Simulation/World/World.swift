@@ -11,7 +11,7 @@ final class World: @unchecked Sendable {
     let store: StoreServer
     let names: NameServers
     let services = Services()
-    let planShelf = PlanShelf()
+    let planShelf = PlanCatalog()
     private(set) var outsideWatch: OutsideWatch?
     /// Whether the logs of the shells are reported; it costs time.
     private let isTraced: Bool
@@ -126,12 +126,12 @@ final class World: @unchecked Sendable {
             happen(.published(latter[controller]?.opinions ?? [], by: controller))
         }
         for record in change.records { happen(.journalled(record)) }
-        for (application, board) in change.after.applications.sorted(by: { $0.key < $1.key }) {
+        for (application, snapshot) in change.after.applications.sorted(by: { $0.key < $1.key }) {
             let before = change.before.applications[application]?.votes ?? [:]
-            for (controller, vote) in board.votes.sorted(by: { $0.key < $1.key }) where before[controller] != vote {
+            for (controller, vote) in snapshot.votes.sorted(by: { $0.key < $1.key }) where before[controller] != vote {
                 happen(.voted(vote))
             }
-            for controller in before.keys.sorted() where board.votes[controller] == nil {
+            for controller in before.keys.sorted() where snapshot.votes[controller] == nil {
                 happen(.votesVoid(application, controller))
             }
         }
@@ -162,7 +162,7 @@ final class World: @unchecked Sendable {
     func customers(of application: ApplicationID) -> Customers? { customers.first { $0.application == application } }
 
     /// The controller that can act now, if there is one.
-    var leader: ControllerHost? { store.state.board.leader.flatMap { controller($0) } }
+    var leader: ControllerHost? { store.state.snapshot.leader.flatMap { controller($0) } }
 
     // MARK: What programs ask of the world
 
@@ -234,16 +234,16 @@ extension World {
 // Whether all is well, seen from outside the simulation.
 extension World {
     var isWell: Bool {
-        setting.applications.allSatisfy { trouble(with: $0) == nil } && store.state.board.leader != nil
-            && store.outages == 0 && store.state.board.controllerSet.outgoing == nil && agents.allSatisfy(\.isUp)
+        setting.applications.allSatisfy { trouble(with: $0) == nil } && store.state.snapshot.leader != nil
+            && store.outages == 0 && store.state.snapshot.controllerSet.outgoing == nil && agents.allSatisfy(\.isUp)
     }
 
     /// Why not all is well.
     var troubles: String {
         let all = setting.applications.compactMap { trouble(with: $0) }
         let gone = agents.filter { !$0.isUp }.map { "\($0.id) is gone" }
-        let leader = store.state.board.leader == nil ? ["there is no leader"] : []
-        let change = store.state.board.controllerSet.outgoing == nil ? [] : ["a change of controllers has not ended"]
+        let leader = store.state.snapshot.leader == nil ? ["there is no leader"] : []
+        let change = store.state.snapshot.controllerSet.outgoing == nil ? [] : ["a change of controllers has not ended"]
         let outage = store.outages == 0 ? [] : ["the store does not answer"]
         return (all + gone + leader + outage + change).joined(separator: "; ")
     }
@@ -252,21 +252,21 @@ extension World {
     /// possible.
     func isDecidedAlone(in region: RegionID) -> Bool {
         controllers.contains(where: \.isGone)
-            && store.state.board.controllerSet.members.allSatisfy { controller($0)?.region == region }
+            && store.state.snapshot.controllerSet.members.allSatisfy { controller($0)?.region == region }
     }
 
     func activeRegion(of application: ApplicationID) -> RegionID? {
-        store.state.board.applications[application]?.assignment.region
+        store.state.snapshot.applications[application]?.assignment.region
     }
 
     /// Why the application is not as it should be; `nil` when it is.
     func trouble(with application: ApplicationID) -> String? {
-        guard let board = store.state.board.applications[application] else {
+        guard let snapshot = store.state.snapshot.applications[application] else {
             return "\(application) has no epoch"
         }
-        let region = board.assignment.region
+        let region = snapshot.assignment.region
         if isHeld(application) { return "\(application) was not declared active anywhere" }
-        if board.openProposal != nil { return "\(application) has an open proposal" }
+        if snapshot.openProposal != nil { return "\(application) has an open proposal" }
         if !isOpen(application, in: region) { return "\(application) cannot be written in \(region)" }
         let record = setting.record(of: application)
         if names.secondary.values(of: record) != [setting.address(of: region)] {

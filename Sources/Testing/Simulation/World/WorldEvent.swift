@@ -24,9 +24,9 @@ package enum WorldEvent: Sendable {
     case published([VerdictOpinion], by: ControllerID)
     case voted(Vote)
     case votesVoid(ApplicationID, ControllerID)
-    case hookStarted(HookOrder, AgentID)
+    case hookStarted(HookRequest, AgentID)
     /// The hook has done its work, whether or not its result arrives.
-    case hookSucceeded(HookOrder, AgentID)
+    case hookSucceeded(HookRequest, AgentID)
     /// The primary name server was asked for its records.
     case dnsRead(by: ControllerID)
     case dnsWritten([DNSChange], by: ControllerID)

@@ -19,7 +19,7 @@ extension WireHookKey: WireReadable {
 }
 
 extension WireHookOrder: WireReadable {
-    init(_ order: HookOrder) {
+    init(_ order: HookRequest) {
         self.init()
         key = WireHookKey(order.key)
         purpose = Purpose(order.purpose)
@@ -32,8 +32,8 @@ extension WireHookOrder: WireReadable {
         if let name = order.ledger { ledger = name.rawValue }
     }
 
-    func read() throws(FieldFault) -> HookOrder {
-        HookOrder(
+    func read() throws(FieldFault) -> HookRequest {
+        HookRequest(
             key: try Field.message(hasKey ? key : nil, "key"),
             purpose: try purpose.read(),
             term: try Field.counter(term, "term"),
@@ -48,14 +48,14 @@ extension WireHookOrder: WireReadable {
 }
 
 extension WireHookOrder.Purpose {
-    fileprivate init(_ purpose: HookOrder.Purpose) {
+    fileprivate init(_ purpose: HookRequest.Purpose) {
         switch purpose {
         case .run: self = .run
         case .inspect: self = .inspect
         }
     }
 
-    fileprivate func read() throws(FieldFault) -> HookOrder.Purpose {
+    fileprivate func read() throws(FieldFault) -> HookRequest.Purpose {
         switch self {
         case .run: .run
         case .inspect: .inspect

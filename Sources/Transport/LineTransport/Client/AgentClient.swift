@@ -46,7 +46,7 @@ package final class AgentClient: ControllerLink {
             directory: ControllerDirectory()
         )
         self.parts = parts
-        let dice = SharedDice(random)
+        let dice = SharedRandom(random)
         connectors = configuration.controllers.enumerated().map { index, address in
             ControllerConnector(index: index, address: address, parts: parts, dice: dice, on: group.next())
         }

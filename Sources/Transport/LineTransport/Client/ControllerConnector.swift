@@ -37,12 +37,12 @@ final class ControllerConnector: ReadResuming {
     let index: Int
     let address: NetworkAddress
     let parts: ClientParts
-    private let dice: SharedDice
+    private let dice: SharedRandom
     private let eventLoop: any EventLoop
     private let state: NIOLoopBoundBox<State>
     private let outbox = Mutex(AgentOutbox())
 
-    init(index: Int, address: NetworkAddress, parts: ClientParts, dice: SharedDice, on eventLoop: any EventLoop) {
+    init(index: Int, address: NetworkAddress, parts: ClientParts, dice: SharedRandom, on eventLoop: any EventLoop) {
         self.index = index
         self.address = address
         self.parts = parts
@@ -198,7 +198,7 @@ struct Backoff {
 }
 
 /// A source of random numbers that several event loops share.
-final class SharedDice: Sendable {
+final class SharedRandom: Sendable {
     private let draw: @Sendable () -> UInt64
 
     init(_ generator: some RandomNumberGenerator & Sendable) {

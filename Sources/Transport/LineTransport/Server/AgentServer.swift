@@ -45,7 +45,7 @@ package final class AgentServer: AgentGateway {
             clock: clock,
             logger: logger,
             hub: hub,
-            waitingRoom: WaitingRoom(configuration),
+            waitingRoom: HandshakeQueue(configuration),
             strangers: RejectedConnections(logger)
         )
         let loops = group.makeIterator().map { ConnectionLoop(eventLoop: $0, logger: logger) }
@@ -132,6 +132,6 @@ struct ServerParts: Sendable {
     let clock: any TimeSource
     let logger: Logger
     let hub: GatewayHub
-    let waitingRoom: WaitingRoom
+    let waitingRoom: HandshakeQueue
     let strangers: RejectedConnections
 }

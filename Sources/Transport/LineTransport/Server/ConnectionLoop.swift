@@ -11,7 +11,7 @@ import TLS
 /// only one wake-up, and one flush for each connection.
 final class ConnectionLoop: ReadResuming {
     private struct Orders {
-        var waiting: [LoopOrder] = []
+        var waiting: [LoopCommand] = []
         var dropped = 0
     }
 
@@ -32,7 +32,7 @@ final class ConnectionLoop: ReadResuming {
         eventLoop.execute { self.carryOut() }
     }
 
-    func post(_ order: LoopOrder) {
+    func post(_ order: LoopCommand) {
         let isFirst = orders.withLock { orders in
             guard orders.waiting.count < Self.mostOrders else {
                 orders.dropped += 1
@@ -85,7 +85,7 @@ extension ConnectionLoop {
         for id in written { connections.value[id]?.flush() }
     }
 
-    private func carryOut(_ order: LoopOrder, _ written: inout Set<ConnectionID>) {
+    private func carryOut(_ order: LoopCommand, _ written: inout Set<ConnectionID>) {
         let connections = connections.value
         switch order {
         case .send(let message, let id):
@@ -102,7 +102,7 @@ extension ConnectionLoop {
 }
 
 /// Orders of other threads to the connections of an event loop.
-enum LoopOrder: Sendable {
+enum LoopCommand: Sendable {
     case send(ControllerMessage, ConnectionID)
     case answer(OperatorRequest.ID, ChunkSequence)
     case close(ConnectionID, Refusal)

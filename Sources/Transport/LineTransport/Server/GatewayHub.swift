@@ -21,7 +21,7 @@ final class GatewayHub: Sendable {
         var operators: [ConnectionID: ConnectionLoop] = [:]
         var lastConnection: ConnectionID = 0
         /// When what was told of each peer's certificate.
-        var certificates: [PeerIdentity: (trouble: CertificateTrouble, at: Instant)] = [:]
+        var certificates: [PeerIdentity: (trouble: CertificateFault, at: Instant)] = [:]
     }
 
     let inbox: Inbox<GatewayEvent>
@@ -112,7 +112,7 @@ extension GatewayHub {
     /// Passes on what is wrong with a peer's certificate. A refused peer comes again every few seconds.
     func tell(
         of peer: PeerIdentity,
-        _ trouble: CertificateTrouble,
+        _ trouble: CertificateFault,
         from connection: ConnectionID,
         on loop: ConnectionLoop,
         at now: Instant

@@ -62,7 +62,7 @@ final class ServerAcceptor: Sendable {
 /// Anyone can open a socket, so these do not count towards the limit of connections: otherwise strangers could lock
 /// agents out. When there are too many, the one that has waited longest is closed: an honest peer needs only a few
 /// round trips.
-final class WaitingRoom: Sendable {
+final class HandshakeQueue: Sendable {
     private struct State {
         var waiting: [ConnectionID: any NIOCore.Channel] = [:]
         var admitted: Set<ConnectionID> = []

@@ -230,12 +230,12 @@ extension ServerConnection {
 
 /// Passes on what people have to see to about certificates: only the server of a refused peer knows who it was.
 extension ServerConnection {
-    func tell(_ trouble: CertificateTrouble, of uris: [String]) {
+    func tell(_ trouble: CertificateFault, of uris: [String]) {
         guard let peer = try? PeerIdentity(uris: uris, cluster: server.configuration.cluster) else { return }
         server.hub.tell(of: peer, trouble, from: id, on: loop, at: server.clock.now.instant)
     }
 
-    func tell(_ trouble: CertificateTrouble) {
+    func tell(_ trouble: CertificateFault) {
         if let certificate { tell(trouble, of: certificate.uris) }
     }
 

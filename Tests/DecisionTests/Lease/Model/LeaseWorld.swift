@@ -104,13 +104,13 @@ final class LeaseWorld {
 
     // MARK: Messages
 
-    func deliver(_ guardian: ReportingGuardian, from host: ModelHost) {
+    func deliver(_ guardian: ReportingLeaseHolder, from host: ModelHost) {
         for controller in controllers {
             send(from: host.agent.rawValue, to: controller.id.rawValue) { controller.receive(guardian, from: host) }
         }
     }
 
-    func deliver(_ answer: LeaseAnswer, to guardian: ReportingGuardian, at host: ModelHost, from id: ControllerID) {
+    func deliver(_ answer: LeaseAnswer, to guardian: ReportingLeaseHolder, at host: ModelHost, from id: ControllerID) {
         var answer = answer
         if faults.hidesProposals { answer.openProposal = nil }
         send(from: id.rawValue, to: host.agent.rawValue) { [answer] in
@@ -141,14 +141,14 @@ final class LeaseWorld {
 
     /// Tells every controller what the board says now, to some late.
     func announceBoard() {
-        guard let board = store.application else { return }
+        guard let snapshot = store.application else { return }
         let change = store.changes
         for controller in controllers {
             let delay: TrueTime =
                 faults.isTight
                 ? .seconds(0.0002)
                 : random.pick(.seconds(0.003), .seconds(0.02), isStormy ? .seconds(3) : .seconds(0.05))
-            after(delay) { controller.receive(board, change: change) }
+            after(delay) { controller.receive(snapshot, change: change) }
         }
     }
 }

@@ -5,9 +5,9 @@ import TestSupport
 extension ModelController {
     /// Campaigns, proposes, commits and closes, now and then; an old leader does not know that it is old.
     func govern(_ start: Int) {
-        guard start == self.start, isUp, let process, let board = keeper?.board else { return }
+        guard start == self.start, isUp, let process, let snapshot = keeper?.snapshot else { return }
         if let term {
-            if let event = duty(board) { write(event, as: process, under: term) }
+            if let event = duty(snapshot) { write(event, as: process, under: term) }
         } else {
             campaign(process)
         }
@@ -18,18 +18,18 @@ extension ModelController {
     }
 
     private func campaign(_ process: ControllerProcess) {
-        ask { state throws(BoardRefusal) in
+        ask { state throws(StoreRefusal) in
             try state.campaign(process)
         } answer: { [self] outcome in
             if case .done(let won) = outcome { term = won }
         }
     }
 
-    private func duty(_ board: ApplicationBoard) -> JournalEvent? {
-        guard let open = board.openProposal else {
-            return wantsMove ? .failover(.proposalOpened(proposal(after: board))) : nil
+    private func duty(_ snapshot: ApplicationSnapshot) -> JournalEvent? {
+        guard let open = snapshot.openProposal else {
+            return wantsMove ? .failover(.proposalOpened(proposal(after: snapshot))) : nil
         }
-        let voters = board.votes.keys.sorted()
+        let voters = snapshot.votes.keys.sorted()
         if voters.count >= world.majority {
             return .failover(.epochCommitted(open, planVersion: 1, votes: Array(voters.prefix(world.majority))))
         }
@@ -37,13 +37,13 @@ extension ModelController {
         return isOver ? .failover(.proposalClosed(application: open.application, number: open.number, reason: "")) : nil
     }
 
-    private func proposal(after board: ApplicationBoard) -> Proposal {
+    private func proposal(after snapshot: ApplicationSnapshot) -> Proposal {
         Proposal(
-            number: board.lastProposal.next,
+            number: snapshot.lastProposal.next,
             application: Sample.application,
-            epoch: board.assignment.epoch,
-            source: board.assignment.region,
-            target: board.assignment.region == Sample.east ? Sample.west : Sample.east,
+            epoch: snapshot.assignment.epoch,
+            source: snapshot.assignment.region,
+            target: snapshot.assignment.region == Sample.east ? Sample.west : Sample.east,
             cause: .scenario("region-failure", verdict: .failed),
             proof: world.random.chance(0.2) ? .confirmationOnly : .confirmationOrWait,
             deadline: Timestamp(milliseconds: 0)
@@ -51,7 +51,7 @@ extension ModelController {
     }
 
     private func write(_ event: JournalEvent, as process: ControllerProcess, under term: Term) {
-        ask { state throws(BoardRefusal) in
+        ask { state throws(StoreRefusal) in
             try state.append([event], at: Timestamp(milliseconds: 0), by: process, term: term)
         } answer: { [self] outcome in
             switch outcome {

@@ -2,12 +2,12 @@ import Decision
 import Domain
 import TestSupport
 
-/// A controller of the model: a real ``LeaseKeeper``, opinions that come and go, and the duties of a leader.
+/// A controller of the model: a real ``LeaseGrantor``, opinions that come and go, and the duties of a leader.
 final class ModelController {
     let id: ControllerID
     private let clock: ModelClock
     unowned let world: LeaseWorld
-    private(set) var keeper: LeaseKeeper?
+    private(set) var keeper: LeaseGrantor?
     var process: ControllerProcess?
     /// Counts starts, so that nothing of an earlier process reaches a later one.
     var start = 0
@@ -19,7 +19,7 @@ final class ModelController {
     private var terms: LeaseTerms
     private var grants: [AgentProcess: Instant] = [:]
     private var countedVotes: Set<Vote> = []
-    private var reporters: [AgentProcess: (guardian: ReportingGuardian, host: ModelHost)] = [:]
+    private var reporters: [AgentProcess: (guardian: ReportingLeaseHolder, host: ModelHost)] = [:]
     /// The start that was last told to stop by plan.
     private var stoppingStart: Int?
 
@@ -60,7 +60,7 @@ final class ModelController {
 
     private func register(at beginning: Instant) {
         let id = id
-        ask { state throws(BoardRefusal) in
+        ask { state throws(StoreRefusal) in
             let process = state.register(id, at: .somewhere)
             return (process, state)
         } answer: { [self] (outcome: ModelStore.Outcome<(ControllerProcess, CoordinationState)>) in
@@ -70,17 +70,17 @@ final class ModelController {
     }
 
     private func take(_ process: ControllerProcess, _ state: CoordinationState, at beginning: Instant) {
-        guard let board = state.board.applications[Sample.application] else { return }
+        guard let snapshot = state.snapshot.applications[Sample.application] else { return }
         self.process = process
         let lease = LeaseRegistration(
             controller: id,
             process: process.process,
-            controllerSet: state.board.controllerSet,
+            controllerSet: state.snapshot.controllerSet,
             longestTerms: state.longestTerms,
-            handOver: state.board.handOvers[id] ?? HandOver()
+            handOver: state.snapshot.handOvers[id] ?? HandOver()
         )
-        keeper = LeaseKeeper(application: Sample.application, registration: lease, board: board, at: beginning)
-        world.note("\(id): process \(process.process) ready, epoch \(board.assignment.epoch)")
+        keeper = LeaseGrantor(application: Sample.application, registration: lease, snapshot: snapshot, at: beginning)
+        world.note("\(id): process \(process.process) ready, epoch \(snapshot.assignment.epoch)")
         feed(.guardingChanged(.leases(terms, handOver: world.handOver ?? terms)))
         express()
         follow(start)
@@ -92,14 +92,16 @@ final class ModelController {
     private func follow(_ start: Int) {
         seenChanges = -1
         world.after(.seconds(0.005)) { [self] in
-            if start == self.start, let board = world.store.application { receive(board, change: world.store.changes) }
+            if start == self.start, let snapshot = world.store.application {
+                receive(snapshot, change: world.store.changes)
+            }
         }
     }
 
     /// Sends a request to the store; the answer reaches this process only. A process that was replaced, if only by a late
     /// registration of its own, starts anew.
     func ask<Reply>(
-        _ transaction: @escaping (inout CoordinationState) throws(BoardRefusal) -> Reply,
+        _ transaction: @escaping (inout CoordinationState) throws(StoreRefusal) -> Reply,
         answer: @escaping (ModelStore.Outcome<Reply>) -> Void
     ) {
         let start = start
@@ -114,7 +116,7 @@ final class ModelController {
 
     // MARK: What it hears
 
-    func receive(_ guardian: ReportingGuardian, from host: ModelHost) {
+    func receive(_ guardian: ReportingLeaseHolder, from host: ModelHost) {
         guard isUp, let (answer, effects) = keeper?.answer(to: guardian, at: instant) else { return }
         reporters[guardian.process] = (guardian, host)
         if let grant = answer.grant { grants[guardian.process] = instant + grant.terms.longestHold }
@@ -123,10 +125,10 @@ final class ModelController {
     }
 
     /// Boards come in order; one that is older than the last is dropped.
-    func receive(_ board: ApplicationBoard, change: Int) {
+    func receive(_ snapshot: ApplicationSnapshot, change: Int) {
         guard isUp, keeper != nil, change > seenChanges else { return }
         seenChanges = change
-        feed(.boardChanged(board))
+        feed(.boardChanged(snapshot))
         express()
     }
 
@@ -143,7 +145,7 @@ final class ModelController {
     func changeOpinion() { change(opinion: !wantsMove) }
 
     private func express() {
-        guard let open = keeper?.board.openProposal else { return }
+        guard let open = keeper?.snapshot.openProposal else { return }
         feed(.agreed(open.number, wantsMove))
     }
 
@@ -166,12 +168,12 @@ final class ModelController {
         }
     }
 
-    private func feed(_ event: LeaseKeeper.Event) {
+    private func feed(_ event: LeaseGrantor.Event) {
         guard let effects = keeper?.handle(event, at: instant) else { return }
         carryOut(effects)
     }
 
-    private func carryOut(_ effects: [LeaseKeeper.Effect]) {
+    private func carryOut(_ effects: [LeaseGrantor.Effect]) {
         for effect in effects {
             switch effect {
             case .cast(let vote): cast(vote)
@@ -184,7 +186,7 @@ final class ModelController {
 
     private func cast(_ vote: Vote) {
         count(vote)
-        ask { state throws(BoardRefusal) in
+        ask { state throws(StoreRefusal) in
             try state.cast(vote)
         } answer: { [self] outcome in
             switch outcome {
@@ -204,7 +206,7 @@ final class ModelController {
 
     private func withdraw(_ epoch: Epoch) {
         guard let process else { return }
-        ask { state throws(BoardRefusal) in
+        ask { state throws(StoreRefusal) in
             try state.withdraw(process, application: Sample.application, epoch: epoch)
         } answer: { [self] outcome in
             switch outcome {
@@ -218,7 +220,7 @@ final class ModelController {
     }
 
     private func raise(_ terms: LeaseTerms) {
-        ask { state throws(BoardRefusal) in
+        ask { state throws(StoreRefusal) in
             state.raiseLeaseTerms(to: terms)
         } answer: { [self] outcome in
             switch outcome {

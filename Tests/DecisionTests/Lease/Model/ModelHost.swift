@@ -2,7 +2,7 @@ import Decision
 import AgentCore
 import Domain
 
-/// A host of the model with its agent: a real ``Guardian``, a disk that survives the process, and a fence.
+/// A host of the model with its agent: a real ``LeaseHolder``, a disk that survives the process, and a fence.
 final class ModelHost {
     let agent: AgentID
     let region: RegionID
@@ -10,7 +10,7 @@ final class ModelHost {
     private let fenceBound: Duration
     private unowned let world: LeaseWorld
     private(set) lazy var fence = ModelFence(bound: clock.length(of: .seconds(2)), host: self, world: world)
-    private(set) var guardian: Guardian?
+    private(set) var guardian: LeaseHolder?
     private(set) var process: ProcessNumber = 0
     private var keptEpoch: Epoch = 0
     private var keptLease: InheritedLease?
@@ -44,8 +44,8 @@ final class ModelHost {
         report(in: process)
     }
 
-    private func heir() -> Guardian {
-        Guardian(
+    private func heir() -> LeaseHolder {
+        LeaseHolder(
             application: Sample.application,
             region: region,
             fenceBound: fenceBound,
@@ -119,7 +119,7 @@ final class ModelHost {
         let lease = guardian.report(at: instant)
         feed(.reportSent)
         world.deliver(
-            ReportingGuardian(
+            ReportingLeaseHolder(
                 process: AgentProcess(agent: agent, process: process),
                 region: region,
                 report: number,
@@ -139,7 +139,7 @@ final class ModelHost {
         }
     }
 
-    func fenceEnded(_ event: Guardian.Event) {
+    func fenceEnded(_ event: LeaseHolder.Event) {
         let process = process
         world.at(world.now) { [self] in
             whenAwake { [self] in
@@ -155,19 +155,19 @@ final class ModelHost {
 
     // MARK: The guardian
 
-    private func feed(_ event: Guardian.Event) {
+    private func feed(_ event: LeaseHolder.Event) {
         guard let effects = guardian?.handle(event, at: instant) else { return }
         carryOut(effects)
     }
 
-    private func carryOut(_ effects: [Guardian.Effect]) {
+    private func carryOut(_ effects: [LeaseHolder.Effect]) {
         for effect in effects {
             carryOut(effect)
             if world.faults.crashesAgents, world.isStormy, world.random.chance(0.0005) { return kill() }
         }
     }
 
-    private func carryOut(_ effect: Guardian.Effect) {
+    private func carryOut(_ effect: LeaseHolder.Effect) {
         switch effect {
         case .remember(let epoch): keptEpoch = epoch
         case .saveLeaseForSuccessor(let lease): keptLease = lease

@@ -17,19 +17,19 @@ final class ModelStore {
         self.world = world
         let assignment = Assignment(epoch: 1, region: active, activatedEpoch: 1)
         state = CoordinationState(
-            board: Board(
+            snapshot: CoordinationSnapshot(
                 controllerSet: ControllerSetDescription(version: 1, members: controllers),
-                applications: [Sample.application: ApplicationBoard(assignment: assignment)]
+                applications: [Sample.application: ApplicationSnapshot(assignment: assignment)]
             ),
             planVersions: [Sample.application: 1]
         )
     }
 
-    var application: ApplicationBoard? { state.board.applications[Sample.application] }
+    var application: ApplicationSnapshot? { state.snapshot.applications[Sample.application] }
 
     /// Sends a transaction. It may land late, twice or never; the sender hears once, at the latest after a second.
     func request<Reply>(
-        _ transaction: @escaping (inout CoordinationState) throws(BoardRefusal) -> Reply,
+        _ transaction: @escaping (inout CoordinationState) throws(StoreRefusal) -> Reply,
         answer: @escaping (Outcome<Reply>) -> Void
     ) {
         var isAnswered = false
@@ -47,12 +47,12 @@ final class ModelStore {
     }
 
     private func land<Reply>(
-        _ transaction: (inout CoordinationState) throws(BoardRefusal) -> Reply
+        _ transaction: (inout CoordinationState) throws(StoreRefusal) -> Reply
     ) -> Outcome<Reply> {
         let before = state
-        do throws(BoardRefusal) {
+        do throws(StoreRefusal) {
             let reply = try transaction(&state)
-            if state.board.applications != before.board.applications {
+            if state.snapshot.applications != before.snapshot.applications {
                 changes += 1
                 noteChange(from: before)
             }
@@ -63,7 +63,7 @@ final class ModelStore {
     }
 
     private func noteChange(from before: CoordinationState) {
-        if let old = before.board.applications[Sample.application], let new = application,
+        if let old = before.snapshot.applications[Sample.application], let new = application,
             old.assignment.epoch < new.assignment.epoch
         {
             world.statistics.commits += 1

@@ -78,7 +78,7 @@ extension Recovery {
             mostSimultaneousFailovers: mostMoves,
             application: intent.application,
             source: source,
-            sourceVerdict: watch.standingVerdict(on: source, of: intent.application),
+            sourceVerdict: monitoring.standingVerdict(on: source, of: intent.application),
             unfenceableDatabases: intent.cause.isPlanned
                 ? scenario.map { databases(notFencedBy: $0, in: source, state) } ?? [] : [],
             finishingMove: cluster.unfinishedMove(of: state).map { _ in state.finishingMove },
@@ -98,9 +98,9 @@ extension Recovery {
     /// Databases that a planned move should fence but cannot. Where a region has died, the connections of its agents may look open for
     /// minutes.
     private func databases(notFencedBy scenario: Scenario, in source: RegionID, _ state: ApplicationState) -> [String] {
-        let (plan, verdict) = (state.plan, watch.standingVerdict(on: source, of: state.plan.application))
+        let (plan, verdict) = (state.plan, monitoring.standingVerdict(on: source, of: state.plan.application))
         let isLost = verdict == .failed || verdict == .unreachable
-        let agents = watch.agents.all(in: source) { agent in
+        let agents = monitoring.agents.all(in: source) { agent in
             agent.isHeard(within: plan.detection.silenceAfter, at: now.instant) || !isLost && agent.isConnected
         }
         return scenario.fencedDatabases.filter { database in
@@ -128,8 +128,8 @@ extension Recovery {
 
     private func targetState(_ target: RegionID, from source: RegionID, _ state: ApplicationState) -> TargetState {
         let application = state.plan.application
-        let assessment = watch.assessment(of: target, for: application)
-        let agents = watch.agents.all(in: target, where: \.isConnected)
+        let assessment = monitoring.assessment(of: target, for: application)
+        let agents = monitoring.agents.all(in: target, where: \.isConnected)
         let reports = agents.flatMap { $0.reports(on: application, subject: target) }
         let failing = reports.filter(state.plan.holdsMoves)
         let gauges = state.plan.gauges(of: .replicationLag).map(\.id)
@@ -137,7 +137,7 @@ extension Recovery {
         let oldPrimaries = target == source ? [] : databasesWithoutSource(in: target, state)
         return TargetState(
             region: target,
-            verdict: watch.standingVerdict(on: target, of: application),
+            verdict: monitoring.standingVerdict(on: target, of: application),
             votes: (assessment?.votes ?? []).filter { $0.region != source }.map(\.vote),
             failingChecks: Set(failing.map(\.check)).sorted(),
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
@@ -151,7 +151,7 @@ extension Recovery {
 
     /// By the agents that can fence the database, which are on its host; by all of the region where none can.
     private func isHostUp(of database: String, in region: RegionID, _ state: ApplicationState) -> Bool {
-        let agents = watch.agents.all(in: [region])
+        let agents = monitoring.agents.all(in: [region])
         let own = agents.filter { $0.hello?.hooks.contains(.fence, for: database) == true }
         return (own.isEmpty ? agents : own).contains {
             $0.isConnected && $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
@@ -165,8 +165,8 @@ extension Recovery {
 
     /// The source may write until its last possible lease has ended and its fence has closed.
     func replicationLoss(in target: RegionID, _ state: ApplicationState) -> LossEstimate? {
-        let isHealthy = watch.standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
-        return watch.loss(
+        let isHealthy = monitoring.standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
+        return monitoring.loss(
             in: target,
             of: state,
             mayWriteFor: isHealthy ? .zero : state.plan.longestHold,
@@ -218,7 +218,7 @@ extension AgentView {
 extension Recovery {
     /// Databases that the application's runbooks are to promote there, but that follow no other server.
     func databasesWithoutSource(in region: RegionID, _ state: ApplicationState) -> [String] {
-        let seen = watch.agents.all(in: region, where: \.isConnected)
+        let seen = monitoring.agents.all(in: region, where: \.isConnected)
         return state.plan.promotedDatabases.filter { database in
             seen.contains { $0.followsNobody(database, of: state.plan) }
                 || isLeftAsPrimary(database, in: region, state)

@@ -15,11 +15,11 @@ extension Recovery {
     /// Those of the active region outlast their agent's connection and this controller's process: they matter most when it is cut off.
     func fenceGaps(of state: ApplicationState) -> [FenceGap] {
         guard state.plan.fencing != .none else { return [] }
-        let reported = watch.agents.allWithGaps.map { agent in
+        let reported = monitoring.agents.allWithGaps.map { agent in
             (agent, agent.hello?.fences.first { $0.application == state.plan.application }?.gap)
         }
         let journalled = state.fences.agents.sorted { $0.key < $1.key }.compactMap { id, entry in
-            watch.agents[id].flatMap { $0.hello == nil ? ($0, entry.gap) : nil }
+            monitoring.agents[id].flatMap { $0.hello == nil ? ($0, entry.gap) : nil }
         }
         return (reported + journalled).compactMap { agent, text in
             guard let text, !agent.isDrained, agent.isConnected || agent.region == state.assignment.region else {
@@ -44,7 +44,7 @@ extension Recovery {
     /// Standbys inherit the fence inside a database. It refuses all writes until an agent opens it, which older ones do not.
     func unopenedTableFences(_ state: ApplicationState, in target: RegionID?) -> [FoundObstacle] {
         func counts(in region: RegionID) -> [Int?] {
-            let fences = watch.agents.all(in: region) { $0.isConnected && !$0.isDrained }.flatMap {
+            let fences = monitoring.agents.all(in: region) { $0.isConnected && !$0.isDrained }.flatMap {
                 $0.hello?.fences ?? []
             }
             return fences.filter { $0.application == state.plan.application }.map(\.tableFences)

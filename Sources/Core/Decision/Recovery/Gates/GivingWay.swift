@@ -79,7 +79,7 @@ extension Recovery {
     /// for: they are fenced before the epoch moves, and every later order of the old epoch is refused.
     private func awaitedTries(of execution: Execution, _ state: ApplicationState) -> [String] {
         execution.state.steps.filter(\.isRunning).compactMap { progress in
-            guard let agent = progress.agent, let view = watch.agents[agent] else { return nil }
+            guard let agent = progress.agent, let view = monitoring.agents[agent] else { return nil }
             let isLost =
                 view.region == state.assignment.region
                 && view.isMissing(after: state.plan.detection.silenceAfter, at: now.instant)
@@ -136,7 +136,7 @@ extension Recovery {
     /// The scenario that would move the application, on the verdict that the active region is suspected of.
     private func suspicion(of state: ApplicationState, by deadline: Instant) -> (Scenario, Verdict)? {
         let pair = JudgedPair(application: state.plan.application, region: state.assignment.region)
-        guard let judge = watch.verdicts.judges[pair] else { return nil }
+        guard let judge = monitoring.verdicts.judges[pair] else { return nil }
         let suspected = judge.suspected(by: state.plan.detection).flatMap { $0.at <= deadline ? $0.verdict : nil }
         guard let verdict = suspected ?? judge.proven else { return nil }
         let scenario = state.plan.scenarios.first {

@@ -13,7 +13,9 @@ extension Recovery {
             // Checks that report no positions tell only by their lag.
             let lags = least?.loss.map { least in loss.map { $0 > least + state.plan.longestSampleAge } ?? true }
             return lags != true
-                && !watch.otherStandbys(than: region, of: state).contains { $0.isAhead && regions.contains($0.region) }
+                && !monitoring.otherStandbys(than: region, of: state).contains {
+                    $0.isAhead && regions.contains($0.region)
+                }
         }
         return (best ?? least)?.region ?? regions.first
     }
@@ -28,7 +30,7 @@ extension Recovery {
         guard promotesAtOnce(cause, state), target != state.assignment.region,
             databasesWithoutSource(in: target, state).isEmpty
         else { return [] }
-        return watch.otherStandbys(than: target, of: state, writesEnded: writesEnded)
+        return monitoring.otherStandbys(than: target, of: state, writesEnded: writesEnded)
     }
 
     /// The target that has turned out to be ahead of the proposal's, where no operator has chosen or approved that one.

@@ -53,7 +53,7 @@ extension Recovery {
         let application = state.plan.application
         let before = obstacleWatch.found[application]
         // Of a region in trouble people know already, and a freeze is for maintenance. What is left afterwards is news then.
-        guard watch.isWell(state), cluster.freeze(of: application, at: now.wall) == nil else {
+        guard monitoring.isWell(state), cluster.freeze(of: application, at: now.wall) == nil else {
             obstacleWatch.found[application] = before?.map {
                 StandingObstacle(found: $0.found, since: now.instant, isNew: true)
             }
@@ -116,9 +116,9 @@ extension Recovery {
         let applications = cluster.applicationsByPriority.filter { name in news.contains { $0.application == name } }
         for application in applications { record(.incident(.joined(id: id, application: application))) }
         record(.incident(.noted(id, news.map(\.text), facts: news.map(\.fact))))
-        for channel in people.channels(for: applications) {
+        for channel in alerting.channels(for: applications) {
             let own = applications.filter {
-                people.pagers(of: $0).contains(channel)
+                alerting.pagers(of: $0).contains(channel)
             }
             let lines = news.filter { own.contains($0.application) }.map(\.text)
             let more = lines.count > Self.mostLines ? ["and \(lines.count - Self.mostLines) more: holdfast ready"] : []

@@ -75,17 +75,18 @@ extension Recovery {
     /// Why what agents have reported does not tell yet whether a failover would succeed; `nil` if it does.
     private func doubt(about state: ApplicationState, to target: RegionID?) -> String? {
         let detection = state.plan.detection
-        guard now.instant - (member.leadsSince ?? member.startedAt) >= detection.silenceAfter + detection.confirm else {
+        guard now.instant - (context.leadsSince ?? context.startedAt) >= detection.silenceAfter + detection.confirm
+        else {
             return
                 "\(settings.id) has just \(isLeader ? "begun to lead" : "started"), and some agents may not have reported yet"
         }
         let slowest = state.plan.checks.filter(\.isVantageCritical).map { $0.every + $0.timeout }.max() ?? .zero
-        let plansSince = watch.verdicts.plansSince[state.plan.application] ?? .boot
+        let plansSince = monitoring.verdicts.plansSince[state.plan.application] ?? .boot
         guard now.instant - plansSince >= detection.silenceAfter + detection.confirm + slowest else {
             return "the plan is new, and some of its checks may not have run yet"
         }
         let regions = [state.assignment.region] + [target].compactMap { $0 }
-        return regions.first { watch.standingVerdict(on: $0, of: state.plan.application) == nil }
+        return regions.first { monitoring.standingVerdict(on: $0, of: state.plan.application) == nil }
             .map { "\($0) is not judged yet" }
     }
 
@@ -102,7 +103,7 @@ extension Recovery {
     /// What is wrong in a target that stands in the way, in the words of the first agents that see it.
     private func faults(behind found: [FoundObstacle], in target: RegionID?, _ state: ApplicationState) -> [String] {
         guard let target, found.contains(where: { $0.regions.contains(target) }) else { return [] }
-        let faults = watch.agents.all(in: target, where: \.isConnected).flatMap { agent in
+        let faults = monitoring.agents.all(in: target, where: \.isConnected).flatMap { agent in
             agent.reports(on: state.plan.application, subject: target).filter { state.plan.holdsMoves(by: $0) }
                 .map { LocalEvidence.down($0.check, by: agent.id, summary: $0.latest.summary).text(at: now.instant) }
         }
@@ -110,12 +111,12 @@ extension Recovery {
     }
 
     private func notes(about state: ApplicationState) -> [String] {
-        let older = member.olderMember.map {
+        let older = context.olderMember.map {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page tells what would stop a failover"
         }
         return [older].compactMap { $0 } + delays(of: state)
-            + people.troubleOfHosts(of: state)
-            + watch.recordsThatStay(of: state)
+            + alerting.troubleOfHosts(of: state)
+            + monitoring.recordsThatStay(of: state)
     }
 
     /// What would stop a planned move by another scenario, but not a failover.
@@ -135,7 +136,7 @@ extension Recovery {
         guard scenario.mode == .automatic else { return ["\(scenario.id) asks a person first, by its mode: approval"] }
         guard let next = state.attempts.nextMayBegin(state.plan.detection), next > now.wall else { return [] }
         let region = state.assignment.region
-        let verdict = watch.standingVerdict(on: region, of: state.plan.application)
+        let verdict = monitoring.standingVerdict(on: region, of: state.plan.application)
         let advice =
             verdict == .failed || verdict == .unreachable
             ? "\(region) is \(verdict?.rawValue ?? "") now: run \(command)"
@@ -147,7 +148,7 @@ extension Recovery {
 
     /// The first region that a failover could go to, and what would stop it; if none is open, what stops it on the way to each.
     func obstacles(toFailoverOf state: ApplicationState) -> (target: RegionID?, found: [FoundObstacle]) {
-        let cause = FailoverCause.failover(OperatorOrder(by: "", reason: ""))
+        let cause = FailoverCause.failover(Attribution(by: "", reason: ""))
         let targets = state.plan.targets(from: state.assignment.region)
         let choices = (targets.isEmpty ? [nil] : targets.map(Optional.some)).map { target in
             bestTarget(
@@ -169,7 +170,7 @@ extension Recovery {
         let hooks = target.flatMap { scenario?.hooks(neededIn: $0) } ?? []
         let found =
             (open == nil ? denied : []) + silentStore() + unseen(state) + (blocks ?? []) + gapsInFences(state)
-            + Survivors(of: state, in: watch).obstacles(to: target, needing: hooks) + laterEpoch(state)
+            + RegionLossAnalysis(of: state, in: monitoring).obstacles(to: target, needing: hooks) + laterEpoch(state)
             + shortfalls(of: state) { $0.dns == nil }
         return (target, found.enumerated().filter { found.firstIndex(of: $1) == $0 }.map(\.element))
     }
@@ -206,7 +207,7 @@ extension Recovery {
         }
         switch denial.gate {
         case .readiness:
-            let alone = watch.divergences(of: state, at: now.instant).filter { $0.region == target }
+            let alone = monitoring.divergences(of: state, at: now.instant).filter { $0.region == target }
             guard !alone.isEmpty else { return found(.init(denial.reason), in: regions) }
             return alone.flatMap { found($0.obstacle, in: regions) }
         case .targetHealth:
@@ -221,7 +222,7 @@ extension Recovery {
     }
 
     private func silentStore() -> [FoundObstacle] {
-        guard let trouble = watch.undecided(at: now) else { return [] }
+        guard let trouble = monitoring.undecided(at: now) else { return [] }
         let reason = "nothing can be decided: \(trouble.reason), since \(trouble.since)"
         return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast status")))]
     }
@@ -230,7 +231,7 @@ extension Recovery {
     private func unseen(_ state: ApplicationState) -> [FoundObstacle] {
         guard state.plan.failsOverByVerdict else { return [] }
         let region = state.assignment.region
-        let votes = watch.assessment(of: region, for: state.plan.application)?.votes ?? []
+        let votes = monitoring.assessment(of: region, for: state.plan.application)?.votes ?? []
         let found = unseen(region, by: votes)
         guard found.isEmpty else { return found }
         // An agent's word that a region is up always counts; that it is down, only while it sees a third one up.
@@ -247,7 +248,7 @@ extension Recovery {
 
     private func seesThirdRegion(from vantage: RegionID, _ state: ApplicationState) -> Bool {
         let thirds = state.plan.regions.map(\.id).filter { $0 != vantage && $0 != state.assignment.region }
-        let observers = watch.agents.all(in: vantage) { $0.pulse.isObserver && $0.isExpected(at: now.instant) }
+        let observers = monitoring.agents.all(in: vantage) { $0.pulse.isObserver && $0.isExpected(at: now.instant) }
         let sure = observers.count { agent in
             let reports = thirds.flatMap { agent.reports(on: state.plan.application, subject: $0) }
             return reports.isEmpty || reports.contains { $0.status == .up }
@@ -287,7 +288,7 @@ extension Recovery {
             return [target, state.assignment.region].contains(region.id) ? region : nil
         }
         (plan.scenarios, plan.checks) = ([scenario], [])
-        return Lint.obstacles(to: plan, facts: watch.equipment(for: plan))
+        return Lint.obstacles(to: plan, facts: monitoring.equipment(for: plan))
     }
 
     /// Hooks that only agents have which are gone; one that may be about to return is waited for.
@@ -305,7 +306,7 @@ extension Recovery {
 
     /// The target would get no lease either (safety contract, 3.1 rule 8).
     private func laterEpoch(_ state: ApplicationState) -> [FoundObstacle] {
-        guard let claim = watch.leases.keepers[state.plan.application]?.guardiansAhead.first else { return [] }
+        guard let claim = monitoring.leases.keepers[state.plan.application]?.guardiansAhead.first else { return [] }
         let reason =
             "no leases are granted: agent \(claim.agent) knows epoch \(claim.epoch), the store has \(state.assignment.epoch)"
         return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast agents")))]
@@ -313,8 +314,8 @@ extension Recovery {
 
     /// What controllers could not do for the application; people are told of it separately.
     private func shortfalls(of state: ApplicationState, where counts: (Shortfall) -> Bool) -> [FoundObstacle] {
-        board.controllerSet.everyone.flatMap { controller in
-            (board.publications[controller]?.shortfalls ?? [])
+        snapshot.controllerSet.everyone.flatMap { controller in
+            (snapshot.publications[controller]?.shortfalls ?? [])
                 .filter { $0.application == state.plan.application && $0.channel == nil && counts($0) }
                 .map { FoundObstacle(.shortfall, .init("controller \(controller): \($0.part): \($0.reason)")) }
         }

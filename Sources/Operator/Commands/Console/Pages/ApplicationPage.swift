@@ -5,7 +5,7 @@ import OperatorAPI
 struct ApplicationPage {
     let application: ApplicationView
     let status: StatusView
-    let view: Viewpoint
+    let view: RenderContext
 
     private var id: ApplicationID { application.application }
 
@@ -59,7 +59,7 @@ struct ApplicationPage {
             <p><b>\(text: beginsWithName ? label : label.asSentence)</b>\
             \(text: parts.dropFirst().map { ": \($0)" }.joined()).</p>
             """
-        guard let command = choice.command, let order = try? ConsoleOrder(command) else {
+        guard let command = choice.command, let order = try? ConsoleAction(command) else {
             return #"<div class="choice">\#(words)</div>"#
         }
         let isOnePress =
@@ -67,7 +67,7 @@ struct ApplicationPage {
             case .answer, .retry: command == briefing.next.command
             case _: false
             }
-        let button = isOnePress ? view.form(order, seen: SeenCost([choice])) : view.asking(order.label, order.text)
+        let button = isOnePress ? view.form(order, seen: ConfirmedCost([choice])) : view.asking(order.label, order.text)
         let isRetry = if case .retry = order.command { isOnePress } else { false }
         let condition: HTML = "<p>\(text: briefing.next.purpose.asSentence):</p>"
         return #"<div class="choice">\#(words)\#(condition, if: isRetry)\#(button)\#(view.typed(command))</div>"#
@@ -78,7 +78,7 @@ struct ApplicationPage {
         if let place = view.places.page(for: next.command, of: id) {
             return #"<p class="choice">\#(view.link(purpose, to: place))</p>"#
         }
-        let button = (try? ConsoleOrder(next.command)).map { view.asking($0.label, $0.text) }
+        let button = (try? ConsoleAction(next.command)).map { view.asking($0.label, $0.text) }
         return
             #"<div class="choice"><p>\#(text: purpose): <code>\#(text: next.command)</code></p>\#(maybe: button)</div>"#
     }
@@ -86,7 +86,7 @@ struct ApplicationPage {
     private var questions: [QuestionView] { status.questions.filter { $0.application == id } }
 
     private func isBriefed(_ question: QuestionView) -> Bool {
-        application.told.choices.contains { $0.command.map(ConsoleOrder.words) == ["approve", question.id.rawValue] }
+        application.told.choices.contains { $0.command.map(ConsoleAction.words) == ["approve", question.id.rawValue] }
     }
 
     /// No cost stands beside these, such as what customers may read, so neither answer is one press.
@@ -166,8 +166,8 @@ struct ApplicationPage {
 
     /// A planned move as long as the active region may be able to take part in one, and a failover unless all is well there.
     private func moves(to region: RegionView) -> [HTML] {
-        let planned: MoveOrder.Kind = region.role == .active ? .failback : .switchover
-        let kinds: [MoveOrder.Kind] =
+        let planned: MoveRequest.Kind = region.role == .active ? .failback : .switchover
+        let kinds: [MoveRequest.Kind] =
             switch application.regions.first(where: { $0.region == application.activeRegion })?.verdict {
             case nil: [planned]
             case .healthy: application.told.service == .notServed ? [planned, .failover] : [planned]

@@ -3,21 +3,21 @@ import OperatorAPI
 
 /// Before an order that is not simply the plan's next step: what it means, its dry run, and the reason for the journal.
 struct ConfirmationPage {
-    let order: ConsoleOrder
+    let order: ConsoleAction
     /// Of a move.
     let dryRun: MoveView?
     /// Of a drill.
     let changes: [String]
     /// Where to go back to, and what was written at an earlier try.
     let fields: [String: String]
-    let view: Viewpoint
+    let view: RenderContext
 
     var page: Page {
         var view = view
         view.here = view.places.own(fields["back"])
         let choices = order.choices(in: view.sight.status)
         let act = dryRun.map { pinned($0) } ?? order
-        let seen = dryRun.map { SeenCost($0) } ?? (choices.isEmpty ? nil : SeenCost(choices.map(\.choice)))
+        let seen = dryRun.map { ConfirmedCost($0) } ?? (choices.isEmpty ? nil : ConfirmedCost(choices.map(\.choice)))
         let costs = choices.sorted { $0.choice.loss ?? .zero > $1.choice.loss ?? .zero }.map { "\($0): \($1.text)." }
         let lines = (occasion + costs + changes.map { "\($0.asSentence)." }).map { line -> HTML in
             #"<p class="lead strong">\#(text: line)</p>"#
@@ -54,9 +54,9 @@ struct ConfirmationPage {
     }
 
     /// The move goes where its dry run has said.
-    private func pinned(_ run: MoveView) -> ConsoleOrder {
+    private func pinned(_ run: MoveView) -> ConsoleAction {
         guard order.move?.target == nil, let target = run.target else { return order }
-        return (try? ConsoleOrder("\(order.text) --to \(target)")) ?? order
+        return (try? ConsoleAction("\(order.text) --to \(target)")) ?? order
     }
 
     private var field: HTML? {
@@ -67,7 +67,7 @@ struct ConfirmationPage {
             """
     }
 
-    private func run(_ run: MoveView, _ view: Viewpoint) -> HTML {
+    private func run(_ run: MoveView, _ view: RenderContext) -> HTML {
         let lines = MoveText.lines(run).map { line -> HTML in "<li>\(HTML(line))</li>" }
         let accepted =
             (order.move?.overrides.map(\.meaning) ?? [])

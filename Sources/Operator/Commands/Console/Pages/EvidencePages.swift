@@ -4,7 +4,7 @@ import OperatorAPI
 // The pages behind an application's own: all about one execution, and all about one region.
 
 extension Page {
-    static func execution(_ progress: ExecutionProgress, _ view: Viewpoint) -> Page {
+    static func execution(_ progress: ExecutionProgress, _ view: RenderContext) -> Page {
         let execution = progress.view
         let title = "\(execution.id): \(ExecutionText.state(of: execution).plain)"
         let lines = [execution.reason].compactMap(\.self) + execution.waitingFor.map { "waits for \($0)" }
@@ -27,7 +27,7 @@ extension Page {
     }
 
     /// Why a region is judged as it is.
-    static func region(_ explanation: ExplanationView, of application: ApplicationID?, _ view: Viewpoint) -> Page {
+    static func region(_ explanation: ExplanationView, of application: ApplicationID?, _ view: RenderContext) -> Page {
         let title = "The evidence about \(explanation.region)"
         let sections = explanation.judgements.filter { application == nil || $0.application == application }.map {
             one -> HTML in

@@ -3,7 +3,7 @@ import OperatorAPI
 
 extension Page {
     /// The open ones, and the latest that are over.
-    static func incidents(_ all: [IncidentView], _ view: Viewpoint) -> Page {
+    static func incidents(_ all: [IncidentView], _ view: RenderContext) -> Page {
         let newest = all.sorted { $0.openedAt > $1.openedAt }
         let (open, over) = (newest.filter { $0.resolvedAt == nil }, newest.filter { $0.resolvedAt != nil })
         let title = open.count.headline("incident", "open")
@@ -24,11 +24,11 @@ extension Page {
         return Page(title: title, main: main)
     }
 
-    static func incident(_ incident: IncidentView, _ view: Viewpoint) -> Page {
+    static func incident(_ incident: IncidentView, _ view: RenderContext) -> Page {
         let (id, isOpen) = (incident.id, incident.resolvedAt == nil)
         let title = "\(id): \(incident.title)"
         let names = incident.applications.map { one -> HTML in " · \(view.link(one, to: view.places.place(of: one)))" }
-        let acknowledge = (try? ConsoleOrder("incidents ack \(id)")).map { view.form($0) }
+        let acknowledge = (try? ConsoleAction("incidents ack \(id)")).map { view.form($0) }
         let orders: HTML =
             "\(view.asking("Hand over", "incidents hand-over \(id)"))\(view.asking("Resolve", "incidents resolve \(id)"))"
         let entries = incident.timeline.map { entry -> HTML in
@@ -39,7 +39,7 @@ extension Page {
         }
         let field: HTML =
             #"<label>A note: what you found, or did<textarea name="written" rows="3" required></textarea></label>"#
-        let note = (try? ConsoleOrder("incidents note \(id)")).map { view.form($0, fields: field) }
+        let note = (try? ConsoleAction("incidents note \(id)")).map { view.form($0, fields: field) }
         let main: HTML = """
             <section id="head"><h1>\(text: title)</h1><p class="lead">\(HTML(IncidentText.state(of: incident))) · \
             opened \(text: view.times.both(incident.openedAt))\(each: names)</p><div class="acts">\
@@ -51,7 +51,7 @@ extension Page {
     }
 
     /// What `holdfast report` writes.
-    static func report(_ document: Document, of id: IncidentID, _ view: Viewpoint) -> Page {
+    static func report(_ document: Document, of id: IncidentID, _ view: RenderContext) -> Page {
         let place = view.places.place(of: id)
         let main: HTML = """
             <div class="report"><h1>\(text: document.title)</h1><div class="acts">\

@@ -6,7 +6,7 @@ struct OverviewPage {
     let status: StatusView
     /// A part of the name of an application or of its region.
     let find: String
-    let view: Viewpoint
+    let view: RenderContext
 
     var page: Page {
         guard !status.applications.isEmpty else {

@@ -22,7 +22,7 @@ struct Page {
     /// Why it lacks its facts.
     var trouble: String?
 
-    func reply(_ status: Int, _ view: Viewpoint) -> PageReply {
+    func reply(_ status: Int, _ view: RenderContext) -> PageReply {
         let gone: HTML = """
             <p id="gone" class="alarm" role="alert" data-alarm="\(text: view.places.place(["alarm"]))" hidden>\
             <b>No news for <span class="age" aria-hidden="true"></span>.</b> \
@@ -39,7 +39,7 @@ struct Page {
     }
 
     /// The frame; without `top` for a browser that has not signed in.
-    func reply(_ status: Int, _ places: Places, top: HTML? = nil, warning: String = "") -> PageReply {
+    func reply(_ status: Int, _ places: ConsolePaths, top: HTML? = nil, warning: String = "") -> PageReply {
         let keys: HTML =
             "<footer><kbd>g</kbd> <kbd>a</kbd> applications · <kbd>g</kbd> <kbd>i</kbd> incidents · <kbd>/</kbd> find</footer>"
         let page: HTML = """
@@ -63,20 +63,20 @@ struct Page {
         return PageReply(status: status, body: page.markup)
     }
 
-    private func bar(_ view: Viewpoint) -> HTML {
+    private func bar(_ view: RenderContext) -> HTML {
         let open = view.sight.status?.openIncidents.count ?? 0
         return """
             <div class="bar"><a href="\(text: view.places.overview)">Holdfast</a><nav aria-label="Pages">\
             <a href="\(text: view.places.overview)" data-keys="g a">Applications</a>\
             <a href="\(text: view.places.incidents)" data-keys="g i">Incidents\(" (\(text: open))", if: open > 0)</a>\
-            \(each: DayScreen.allCases.map { #"<a class="day" href="\#(text: view.places.place(of: $0))">\#(text: $0.rawValue.asSentence)</a>"# })\
+            \(each: ConsoleSection.allCases.map { #"<a class="day" href="\#(text: view.places.place(of: $0))">\#(text: $0.rawValue.asSentence)</a>"# })\
             <a class="more" href="\(text: view.places.place(["more"]))">More</a></nav>\
             \(age(view))</div>
             """
     }
 
     /// Always a time, since a page without scripts stays as it was loaded.
-    private func age(_ view: Viewpoint) -> HTML {
+    private func age(_ view: RenderContext) -> HTML {
         guard let status = view.sight.status else { return #"<p class="fresh bad">No news</p>"# }
         let style: HTML = !view.sight.takesOrders ? "bad" : isLive ? "" : "soft"
         let who: HTML = #" <span class="soft who">· from \#(text: status.controller)</span>"#
@@ -84,7 +84,7 @@ struct Page {
     }
 
     /// Its figures change each second, so screen readers are told only that it has come.
-    private func alarm(_ view: Viewpoint) -> HTML? {
+    private func alarm(_ view: RenderContext) -> HTML? {
         let sight = view.sight
         guard !sight.takesOrders else {
             return trouble.map { #"<p class="alarm"><b>This page is not up to date:</b> \#(text: $0)</p>"# }
@@ -111,7 +111,7 @@ struct Page {
         "\("<details><summary>Why</summary>\(HTML.list(reasons))</details>", if: !reasons.isEmpty)"
     }
 
-    private static func said(_ press: OrderDesk.Press) -> HTML {
+    private static func said(_ press: ActionDispatcher.Press) -> HTML {
         let line: HTML = "<code>\(text: press.order.line)</code>"
         return switch press.outcome {
         case .onItsWay: #"<p class="said taken">\#(Mark.go.html()) <b>On its way:</b> \#(line)</p>"#
@@ -124,7 +124,7 @@ struct Page {
 }
 
 extension Page {
-    static func signIn(_ places: Places, _ complaint: String? = nil) -> Page {
+    static func signIn(_ places: ConsolePaths, _ complaint: String? = nil) -> Page {
         let main: HTML = """
             <h1>Sign in</h1>\(maybe: complaint.map { #"<p class="bad">\#(text: $0)</p>"# })
             <p>Each address lets one browser in. Press Enter where <code>holdfast console</code> runs to get another.</p>
@@ -142,7 +142,7 @@ extension Page {
     }
 
     /// In place of a page that cannot be made now. It becomes that page as soon as it can; one that is open takes only its alarm.
-    static func missing(_ reason: String, _ view: Viewpoint) -> Page {
+    static func missing(_ reason: String, _ view: RenderContext) -> Page {
         let title = "This cannot be shown now"
         let main: HTML = "<h1>\(text: title)</h1><p>\(view.link("To the applications", to: view.places.overview))</p>"
         return Page(title: title, main: main, trouble: reason)

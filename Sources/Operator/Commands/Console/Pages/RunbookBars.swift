@@ -4,7 +4,7 @@ import OperatorAPI
 /// The steps of an execution as bars on one clock. Tries that have failed are hatched.
 struct RunbookBars {
     let execution: ExecutionView
-    let view: Viewpoint
+    let view: RenderContext
 
     var html: HTML {
         let done = execution.steps.count { $0.state.isGood }

@@ -5,18 +5,18 @@ import OperatorAPI
 
 /// Answers a browser: lets it in, finds the page, and passes on what is pressed.
 final class Console: Sendable {
-    let entrance: Entrance
+    let entrance: ConsoleAuth
     private let cluster: Cluster
     private let environment: CommandEnvironment
-    let lookout: Lookout
-    private let desk: OrderDesk
+    let poller: StatusPoller
+    private let desk: ActionDispatcher
 
     init(_ cluster: Cluster, in environment: CommandEnvironment) {
         self.cluster = cluster
         self.environment = environment
-        entrance = Entrance(time: environment.time)
-        lookout = Lookout(cluster, in: environment)
-        desk = OrderDesk(cluster, lookout, in: environment)
+        entrance = ConsoleAuth(time: environment.time)
+        poller = StatusPoller(cluster, in: environment)
+        desk = ActionDispatcher(cluster, poller, in: environment)
     }
 
     func answer(_ request: PageRequest) async -> PageReply {
@@ -27,7 +27,7 @@ final class Console: Sendable {
 
     private func route(_ request: PageRequest) async -> PageReply {
         let (path, isPost) = (Array(request.path.dropFirst()), request.method == "POST")
-        let places = Places(folder: entrance.folder)
+        let places = ConsolePaths(folder: entrance.folder)
         switch path {
         case ["console.css"]: return Self.file(String(cString: holdfast_console_style()), "text/css")
         case ["live.js"]: return Self.file(String(cString: holdfast_console_script()), "text/javascript")
@@ -35,14 +35,14 @@ final class Console: Sendable {
         case _: break
         }
         guard let session = await entrance.session(of: request) else { return Page.signIn(places).reply(401, places) }
-        var view = Viewpoint(places: places, token: session.token, role: cluster.role, here: places.place(path))
+        var view = RenderContext(places: places, token: session.token, role: cluster.role, here: places.place(path))
         guard !isPost else {
-            guard path == ["order"], Entrance.same(request.fields["token"], session.token) else {
+            guard path == ["order"], ConsoleAuth.same(request.fields["token"], session.token) else {
                 return .text(403, "this form is not one of the console's own; nothing was done")
             }
             return await order(request.fields, view)
         }
-        view.sight = await lookout.sight()
+        view.sight = await poller.sight()
         if path == ["alarm"] {
             return view.sight.takesOrders ? .text(200, "") : Page(title: "", main: "").reply(200, view)
         }
@@ -50,7 +50,7 @@ final class Console: Sendable {
         return await show(path, request.fields, view)
     }
 
-    private func signIn(_ request: PageRequest, _ places: Places) async -> PageReply {
+    private func signIn(_ request: PageRequest, _ places: ConsolePaths) async -> PageReply {
         switch await entrance.signIn(with: request.fields["code"] ?? "") {
         case .admitted(let cookie):
             var reply = PageReply.seeOther(places.overview)
@@ -63,9 +63,9 @@ final class Console: Sendable {
 
     // MARK: Pages
 
-    private func show(_ path: [String], _ fields: [String: String], _ view: Viewpoint) async -> PageReply {
+    private func show(_ path: [String], _ fields: [String: String], _ view: RenderContext) async -> PageReply {
         // A page that is fetched each second would rather say that it is late.
-        let limit = Duration.seconds(path.count > 2 || path.first.flatMap(DayScreen.init) != nil ? 20 : 3)
+        let limit = Duration.seconds(path.count > 2 || path.first.flatMap(ConsoleSection.init) != nil ? 20 : 3)
         let reply = await environment.result(within: limit) { [self] in
             do throws(CommandFailure) { return try await find(path, fields, view) } catch {
                 let status =
@@ -84,7 +84,7 @@ final class Console: Sendable {
     private func find(
         _ path: [String],
         _ fields: [String: String],
-        _ view: Viewpoint
+        _ view: RenderContext
     ) async throws(CommandFailure) -> PageReply {
         guard let status = view.sight.status else {
             throw CommandFailure(.noQuorumOrLeader, "no controller has answered yet")
@@ -113,13 +113,13 @@ final class Console: Sendable {
                 as: "\(name)-days.csv"
             )
         case ("confirm", 1):
-            let order = try ConsoleOrder(fields["order"] ?? "")
+            let order = try ConsoleAction(fields["order"] ?? "")
             var dryRun: MoveView?
             if let move = order.move { dryRun = try await cluster.dryRun(move) }
             let changes = try await changes(by: order.command)
             page = ConfirmationPage(order: order, dryRun: dryRun, changes: changes, fields: fields, view: view).page
         case (let first?, let count):
-            guard let screen = DayScreen(rawValue: first), count <= 2 else {
+            guard let screen = ConsoleSection(rawValue: first), count <= 2 else {
                 throw CommandFailure(.usage, "there is no such page")
             }
             page = try await screen.page(path.dropFirst().first, fields, from: cluster, view)
@@ -133,7 +133,8 @@ final class Console: Sendable {
         return try await cluster.ask(.drills).first { $0.drill == id && $0.application == application }?.changes ?? []
     }
 
-    private func report(_ id: IncidentID, as file: String, _ view: Viewpoint) async throws(CommandFailure) -> PageReply
+    private func report(_ id: IncidentID, as file: String, _ view: RenderContext) async throws(CommandFailure)
+        -> PageReply
     {
         let incident = try await cluster.ask(.incident(id))
         let document = try await IncidentReport(of: incident, from: cluster, at: environment.now).document
@@ -143,15 +144,15 @@ final class Console: Sendable {
 
     // MARK: Orders
 
-    private func order(_ fields: [String: String], _ viewpoint: Viewpoint) async -> PageReply {
+    private func order(_ fields: [String: String], _ viewpoint: RenderContext) async -> PageReply {
         var view = viewpoint
         view.here = view.places.own(fields["back"])
         let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
         var (status, complaint, again) = (400, "The form is incomplete", view.here)
         do throws(CommandFailure) {
-            let order = try ConsoleOrder(fields["order"] ?? "", written: written)
+            let order = try ConsoleAction(fields["order"] ?? "", written: written)
             if let key = fields["key"], key.count == 64 {
-                let outcome = await desk.take(order, key: key, seen: SeenCost(field: fields["seen"]))
+                let outcome = await desk.take(order, key: key, seen: ConfirmedCost(field: fields["seen"]))
                 guard case .heldBack(let why) = outcome else {
                     return .seeOther("\(view.here)?said=\(PercentEncoding.encode(key))")
                 }
@@ -163,8 +164,8 @@ final class Console: Sendable {
         } catch {
             complaint = error.message
         }
-        view.sight = await lookout.sight()
-        let kept = written == Viewpoint.pressed ? "" : written
+        view.sight = await poller.sight()
+        let kept = written == RenderContext.pressed ? "" : written
         return Page.undone(complaint, written: kept, way: view.link("Look again", to: again)).reply(status, view)
     }
 

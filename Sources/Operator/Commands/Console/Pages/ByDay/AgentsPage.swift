@@ -7,9 +7,9 @@ struct AgentsPage {
     private let filter: AgentFilter
     /// One more than are shown, if there are more.
     private let agents: [AgentStateView]
-    private let view: Viewpoint
+    private let view: RenderContext
 
-    init(_ fields: [String: String], _ cluster: Cluster, _ view: Viewpoint) async throws(CommandFailure) {
+    init(_ fields: [String: String], _ cluster: Cluster, _ view: RenderContext) async throws(CommandFailure) {
         let find = fields["find"].flatMap { $0.isEmpty ? nil : $0 }
         filter = AgentFilter(
             region: fields["region"].map { RegionID($0) },

@@ -8,14 +8,14 @@ struct DrillsPage {
     private let runs: [ExecutionView]
     /// Its first day.
     private let month: CivilDate
-    private let view: Viewpoint
+    private let view: RenderContext
 
     /// - Parameters:
     ///   - month: such as `2026-12`; by default the present one.
     ///   - cluster: whom to ask.
     ///   - view: who looks.
     /// - Throws: if the controllers do not answer.
-    init(month: String?, _ cluster: Cluster, _ view: Viewpoint) async throws(CommandFailure) {
+    init(month: String?, _ cluster: Cluster, _ view: RenderContext) async throws(CommandFailure) {
         drills = try await cluster.ask(.drills)
         runs = try await cluster.ask(.executions).filter { $0.drill != nil && $0.isPreparation != true }
         let chosen = month.flatMap { $0.utf8.count == 7 ? Timestamp("\($0)-01T00:00:00.000Z") : nil } ?? view.times.now

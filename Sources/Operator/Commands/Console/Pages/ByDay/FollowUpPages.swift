@@ -3,7 +3,7 @@ import OperatorAPI
 
 extension Page {
     /// The plans with their reviews, the one that is due first.
-    static func plans(_ reviews: [FollowUpsView.Review], _ view: Viewpoint) -> Page {
+    static func plans(_ reviews: [FollowUpsView.Review], _ view: RenderContext) -> Page {
         let never = Timestamp(milliseconds: .max)
         let rows = reviews.sorted { ($0.due ?? never, $0.application) < ($1.due ?? never, $1.application) }.map {
             one -> [HTML] in
@@ -20,7 +20,7 @@ extension Page {
     }
 
     /// The open ones, the first that is due first; and the latest that are done.
-    static func actions(_ all: [PromisedAction], _ view: Viewpoint) -> Page {
+    static func actions(_ all: [PromisedAction], _ view: RenderContext) -> Page {
         let (open, done) = (all.filter { $0.doneBy == nil }.sorted { $0.due < $1.due }, all.filter { $0.doneBy != nil })
         func rows(_ actions: some Sequence<PromisedAction>) -> HTML {
             let rows = actions.map { one -> HTML in

@@ -3,7 +3,7 @@ import OperatorAPI
 
 extension Page {
     /// A hundred records, the newest first: those up to a position, or the last.
-    static func journal(upTo chosen: UInt64?, _ cluster: Cluster, _ view: Viewpoint) async throws(CommandFailure)
+    static func journal(upTo chosen: UInt64?, _ cluster: Cluster, _ view: RenderContext) async throws(CommandFailure)
         -> Page
     {
         let most: UInt64 = 100

@@ -3,7 +3,7 @@ import OperatorAPI
 
 extension Page {
     /// What each failover would cost now, beside what its plan allows.
-    static func objectives(_ all: [ObjectivesView], _ view: Viewpoint) -> Page {
+    static func objectives(_ all: [ObjectivesView], _ view: RenderContext) -> Page {
         let rows = all.map { one -> [HTML] in
             [
                 view.link(one.application, to: view.places.place(of: .objectives, one.application)),
@@ -21,7 +21,7 @@ extension Page {
 /// How one application has kept its objectives: two curves against the plan's limits, each with its figures.
 struct ObjectivesPage {
     let history: ObjectivesHistoryView
-    let view: Viewpoint
+    let view: RenderContext
 
     private var days: [ExposureDay] { history.days.reversed() }
 

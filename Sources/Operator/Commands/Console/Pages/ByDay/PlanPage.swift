@@ -9,11 +9,11 @@ struct PlanPage {
     private let revisions: [PlanRevision]
     private let shown: PlanView
     private let other: PlanView?
-    private let view: Viewpoint
+    private let view: RenderContext
 
     private var id: ApplicationID { shown.plan.application }
 
-    init(_ id: ApplicationID, _ fields: [String: String], _ cluster: Cluster, _ view: Viewpoint)
+    init(_ id: ApplicationID, _ fields: [String: String], _ cluster: Cluster, _ view: RenderContext)
         async throws(CommandFailure)
     {
         func plan(in field: String) async throws(CommandFailure) -> PlanView? {

@@ -6,9 +6,9 @@ struct ReadinessPage {
     private let all: [ReadinessView]
     private let objectives: [ApplicationID: [ObjectivesView]]
     private let drills: [ApplicationID: [DrillView]]
-    private let view: Viewpoint
+    private let view: RenderContext
 
-    init(_ cluster: Cluster, _ view: Viewpoint) async throws(CommandFailure) {
+    init(_ cluster: Cluster, _ view: RenderContext) async throws(CommandFailure) {
         all = try await cluster.ask(.ready)
         objectives = Dictionary(grouping: try await cluster.ask(.objectives), by: \.application)
         drills = Dictionary(grouping: try await cluster.ask(.drills), by: \.application)

@@ -1,0 +1,426 @@
+import Domain
+
+/// One application's write lease on one host: decides when writes are possible (safety contract, 3.1 rules 1 and 2).
+///
+/// It holds the lease while a majority of the controllers has live grants for one epoch, and fences as soon as it does not.
+package struct LeaseHolder: Sendable {
+    /// Whether writes are possible.
+    package enum FenceState: Hashable, Sendable {
+        /// Writes are impossible. Goes to `opening` or `withheld` with a lease.
+        case fenced(since: ReportNumber)
+        /// It holds the lease, and keeps the fence closed until its host's database is promoted. It does not count as fenced: the lease
+        /// is stored, and may open the fence at any time. Goes to `opening`, or to `closing` without a lease.
+        case withheld
+        /// The fence is being lifted; writes may be possible. Goes to `open`, or to `closing` without a lease.
+        case opening
+        /// Writes are possible. Goes to `closing`.
+        case open
+        /// The fence is being closed; writes may still be possible. Goes to `fenced`.
+        case closing
+    }
+
+    package enum Event: Hashable, Sendable {
+        /// A report is sent now, with the number that ``nextReport`` had.
+        case reportSent
+        /// A controller answered a report of this process.
+        case answered(controller: ControllerID, report: ReportNumber, LeaseAnswer)
+        /// The fence has closed: writes are impossible.
+        case fenceClosed
+        /// The fence, closed as far as was known, was found open and is closed again.
+        case fenceFoundOpen
+        /// The fence was asked to open, or to stay open, and lets writes through until then; `nil` if it does not.
+        case fenceOpened(until: Instant?)
+        /// A renewal has found that the fence's permission had run out for a moment.
+        case fenceLapsed
+        /// The hook of a promotion has succeeded on this host.
+        case promoted(HookName, Epoch)
+        /// The host did not run for a while, so that its clock cannot be trusted to have counted the lease.
+        case hostPaused
+        /// The time given by `wake` has come.
+        case woken
+    }
+
+    /// Orders are carried out one after the other, in the order given.
+    package enum Effect: Hashable, Sendable {
+        /// Keep on disk, before anything that follows.
+        case remember(Epoch)
+        /// Keep for a successor of this process, before anything that follows; `nil` to leave it nothing.
+        case saveLeaseForSuccessor(InheritedLease?)
+        case close
+        case open(until: Instant)
+        case extend(until: Instant)
+        case wake(at: Instant)
+    }
+
+    package let application: ApplicationID
+    package let region: RegionID
+    /// The bound that this host's fence keeps; grants under a shorter one are not counted.
+    package let fenceBound: Duration
+    package private(set) var fenceState: FenceState
+    package private(set) var nextReport: ReportNumber
+    package private(set) var highestEpoch: Epoch
+    /// The last assignment under the highest epoch; `nil` until a controller has reported one.
+    package private(set) var assignment: Assignment?
+    /// How often the closed fence was found open.
+    package private(set) var timesFoundOpen = 0
+    private(set) var controllerSet: ControllerSetDescription?
+    private(set) var grants: [ControllerID: HeldGrant] = [:]
+    /// The newest open proposal that this guardian knows: only grants that report its end count.
+    private(set) var proposalHeard: ProposalNumber = 0
+    private var sentAt: [ReportNumber: Instant] = [:]
+    /// Only answers to reports from this one on count: the rest are from before the fence.
+    private(set) var firstCountingReport: ReportNumber = 1
+    private var promisedUntil: Instant?
+    /// Until when the fence has confirmed that it lets writes through. What it was only asked for may not have reached the kernel.
+    private var confirmedUntil = Instant.boot
+    private var closings = ClosingLog()
+    private var promotions = AwaitedPromotions()
+
+    /// Starts fenced, unless the process before left a lease that is still alive.
+    package init(
+        application: ApplicationID,
+        region: RegionID,
+        fenceBound: Duration,
+        highestEpoch: Epoch,
+        inherited: InheritedLease?,
+        nextReport: ReportNumber = 1
+    ) {
+        self.application = application
+        self.region = region
+        self.fenceBound = fenceBound
+        self.highestEpoch = highestEpoch
+        self.nextReport = nextReport
+        fenceState = .closing
+        guard let inherited, inherited.epoch >= highestEpoch else { return }
+        self.highestEpoch = inherited.epoch
+        controllerSet = inherited.controllerSet
+        grants = inherited.deadlines.mapValues {
+            HeldGrant(epoch: inherited.epoch, deadline: $0, report: 0, proposalsOver: 0)
+        }
+        if let awaited = inherited.awaitedPromotions {
+            promotions.take(awaited, in: inherited.epoch)
+        } else {
+            confirmedUntil = inherited.controllerSet.end(of: inherited.deadlines) ?? .boot
+        }
+    }
+
+    /// The first effects after the start.
+    package mutating func start(at now: Instant) -> [Effect] {
+        if let end = leaseEnd(at: now) { return lift(until: end, at: now) }
+        if confirmedUntil > .boot { closings.noteClosed(by: .agentDown, under: highestEpoch, at: confirmedUntil) }
+        return fence()
+    }
+
+    package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
+        switch event {
+        case .reportSent:
+            noteReport(at: now)
+            return []
+        case .answered(let controller, let report, let answer):
+            return handle(answer, from: controller, report: report, at: now)
+        case .fenceClosed:
+            return noteClosed()
+        case .fenceFoundOpen:
+            return noteFoundOpen()
+        case .fenceOpened(let deadline):
+            return noteOpened(until: deadline, at: now)
+        case .fenceLapsed:
+            noteLapse(at: now)
+            return []
+        case .promoted(let hook, let epoch):
+            promotions.noteDone(hook, in: epoch)
+            return review(at: now)
+        case .hostPaused:
+            return distrustClock(at: now)
+        case .woken:
+            return review(at: now)
+        }
+    }
+
+    // MARK: Reports
+
+    private mutating func noteReport(at now: Instant) {
+        sentAt[nextReport] = now
+        nextReport = nextReport.next
+        guard nextReport.rawValue > Self.reportsRemembered else { return }
+        sentAt[ReportNumber(nextReport.rawValue - Self.reportsRemembered)] = nil
+    }
+
+    /// An answer older than this many reports is too late to matter: a lease spans a handful of reports.
+    private static let reportsRemembered: UInt64 = 256
+
+    // MARK: Answers
+
+    private mutating func handle(
+        _ answer: LeaseAnswer,
+        from controller: ControllerID,
+        report: ReportNumber,
+        at now: Instant
+    ) -> [Effect] {
+        var effects: [Effect] = []
+        let before = (highestEpoch, proposalHeard)
+        if answer.assignment.epoch > highestEpoch {
+            highestEpoch = answer.assignment.epoch
+            effects.append(.remember(highestEpoch))
+        }
+        if answer.assignment.epoch == highestEpoch { assignment = answer.assignment.merged(with: assignment) }
+        if let proposal = answer.openProposal, answer.assignment.epoch == highestEpoch {
+            proposalHeard = max(proposalHeard, proposal)
+        }
+        if let grant = answer.grant, answer.assignment.region == region {
+            count(grant, from: controller, report: report, at: now)
+        }
+        promotions.take(answer.awaitedPromotions, in: answer.assignment.epoch)
+        // A fence that closes on the news of a proposal or of a later epoch does so by plan.
+        if before != (highestEpoch, proposalHeard), isLifted, leaseEnd(at: now) == nil { return effects + fence() }
+        return effects + review(at: now)
+    }
+
+    private mutating func count(_ grant: Grant, from controller: ControllerID, report: ReportNumber, at now: Instant) {
+        guard report >= firstCountingReport, let sent = sentAt[report], grant.epoch >= highestEpoch,
+            grant.terms.fenceTimeout >= fenceBound
+        else { return }
+        let held = HeldGrant(
+            epoch: grant.epoch,
+            deadline: (isPlanted(.leaseFromReceipt) ? now : sent) + grant.terms.ttl,
+            report: report,
+            proposalsOver: grant.proposalsOver
+        )
+        if grant.controllerSet.version >= controllerSet?.version ?? 0 { controllerSet = grant.controllerSet }
+        if let old = grants[controller], (old.epoch, old.report) > (held.epoch, held.report) { return }
+        grants[controller] = held
+    }
+
+    // MARK: The fence
+
+    /// Looks at the lease again and does what follows from it.
+    private mutating func review(at now: Instant) -> [Effect] {
+        let end = leaseEnd(at: now)
+        switch fenceState {
+        case .fenced: return end.map { lift(until: $0, at: now) } ?? []
+        case .withheld:
+            guard let end else { return fence() }
+            return isDue(until: end, at: now) || !promotions.isWaiting(in: highestEpoch)
+                ? lift(until: end, at: now) : [.wake(at: end)]
+        case .opening:
+            guard let end else { return fence(unplanned: .leaseExpired, at: now) }
+            return [.wake(at: end)]
+        case .open:
+            guard let end else { return fence(unplanned: .leaseExpired, at: now) }
+            guard now < confirmedUntil else { return fence(unplanned: .renewalFailed, at: now) }
+            return stay(open: end, at: now)
+        case .closing: return []
+        }
+    }
+
+    private mutating func lift(until end: Instant, at now: Instant) -> [Effect] {
+        fenceState = promotions.isWaiting(in: highestEpoch) ? .withheld : .opening
+        let promise = min(end, now + LeaseTerms.longestPromise)
+        promisedUntil = promise
+        guard fenceState == .opening else { return [.saveLeaseForSuccessor(bequest(at: now)), .wake(at: promise)] }
+        return [.saveLeaseForSuccessor(bequest(at: now)), .open(until: promise), .wake(at: promise)]
+    }
+
+    /// A long lease is passed on to the fence in pieces, each when a third of the last one is over.
+    private func isDue(until end: Instant, at now: Instant) -> Bool {
+        let promised = promisedUntil ?? .boot
+        return end <= now + LeaseTerms.longestPromise
+            ? end > promised : now + LeaseTerms.longestPromise * 2 / 3 >= promised
+    }
+
+    private mutating func stay(open end: Instant, at now: Instant) -> [Effect] {
+        guard isDue(until: end, at: now) else { return [.wake(at: min(end, promisedUntil ?? .boot))] }
+        let promise = min(end, now + LeaseTerms.longestPromise)
+        promisedUntil = promise
+        return [.saveLeaseForSuccessor(bequest(at: now)), .extend(until: promise), .wake(at: promise)]
+    }
+
+    /// Closing waits for no disk. But the fence counts as closed only after the stored lease is removed, so that no successor opens it
+    /// again: `fenceClosed` is reported after both.
+    private mutating func fence() -> [Effect] {
+        fenceState = .closing
+        (promisedUntil, confirmedUntil) = (nil, .boot)
+        return [.close, .saveLeaseForSuccessor(nil)]
+    }
+
+    /// It counts only if the fence had been open. That stopped writes by itself when its permission ended, if that was earlier.
+    private mutating func fence(unplanned cause: UnplannedClosings.Cause, at now: Instant) -> [Effect] {
+        if confirmedUntil > .boot { closings.noteClosed(by: cause, under: highestEpoch, at: min(now, confirmedUntil)) }
+        return fence()
+    }
+
+    private mutating func noteLapse(at now: Instant) {
+        guard fenceState == .open else { return }
+        closings.noteClosed(by: .renewalFailed, under: highestEpoch, at: now)
+    }
+
+    /// Whether there is something to close.
+    private var isLifted: Bool {
+        switch fenceState {
+        case .withheld, .opening, .open: true
+        case .fenced, .closing: false
+        }
+    }
+
+    private mutating func noteClosed() -> [Effect] {
+        guard fenceState == .closing else { return [] }
+        fenceState = .fenced(since: nextReport)
+        if !isPlanted(.grantsCountWhileClosing) { forgetGrants() }
+        return []
+    }
+
+    /// Earlier reports about the fence prove nothing now: the fence counts as closed from this moment.
+    private mutating func noteFoundOpen() -> [Effect] {
+        guard case .fenced = fenceState else { return [] }
+        timesFoundOpen += 1
+        fenceState = .fenced(since: nextReport)
+        forgetGrants()
+        return []
+    }
+
+    private mutating func forgetGrants() {
+        firstCountingReport = nextReport
+        grants = [:]
+    }
+
+    /// Every deadline was counted by a clock that stood still.
+    ///
+    /// A fence that is closing already is not closed twice: the second end of it could come when the fence had opened between
+    /// the two, and would be taken for the end of a third.
+    private mutating func distrustClock(at now: Instant) -> [Effect] {
+        forgetGrants()
+        return isLifted ? fence(unplanned: .clockJumped, at: now) : []
+    }
+
+    private mutating func noteOpened(until deadline: Instant?, at now: Instant) -> [Effect] {
+        guard fenceState == .opening || fenceState == .open else { return [] }
+        guard leaseEnd(at: now) != nil else { return fence(unplanned: .leaseExpired, at: now) }
+        guard let deadline else { return fence(unplanned: .renewalFailed, at: now) }
+        (fenceState, confirmedUntil) = (.open, deadline)
+        closings.noteOpen(at: now)
+        return review(at: now)
+    }
+}
+
+extension LeaseHolder.FenceState {
+    /// Whether a write may get through.
+    package var allowsWrites: Bool {
+        switch self {
+        case .fenced: false
+        case .withheld, .opening, .open, .closing: true
+        }
+    }
+}
+
+extension Assignment {
+    /// The same epoch as two controllers know it: activated if either reports so.
+    fileprivate func merged(with other: Assignment?) -> Assignment {
+        guard let other, other.epoch == epoch else { return self }
+        return Assignment(
+            epoch: epoch,
+            region: region,
+            activatedEpoch: max(activatedEpoch, other.activatedEpoch)
+        )
+    }
+}
+
+extension LeaseHolder {
+    /// When the lease ends that a majority of the controllers has granted for the highest epoch; `nil` without one.
+    ///
+    /// The majority's weakest member decides: with grants sorted by their ends, the one that completes the majority. During a
+    /// change of the controller set it takes a majority of both sets.
+    package func leaseEnd(at now: Instant) -> Instant? {
+        guard let controllerSet, let end = leaseEnd(of: controllerSet.members, at: now) else { return nil }
+        guard let outgoing = controllerSet.outgoing else { return end }
+        return leaseEnd(of: outgoing, at: now).map { min(end, $0) }
+    }
+
+    private func leaseEnd(of set: [ControllerID], at now: Instant) -> Instant? {
+        let needed = ControllerSetDescription.majority(of: set)
+        let ends = liveEnds(of: set, at: now)
+        return ends.count >= needed ? ends[needed - 1] : nil
+    }
+
+    /// Live grants beyond a majority; negative without a lease.
+    package func margin(at now: Instant) -> Int {
+        controllerSet?.margin { grants[$0].map { isLive($0, at: now) } ?? false } ?? -1
+    }
+
+    /// Latest first.
+    private func liveEnds(of set: [ControllerID], at now: Instant) -> [Instant] {
+        var ends: [Instant] = []
+        for (controller, grant) in grants where isLive(grant, at: now) && set.contains(controller) {
+            ends.append(grant.deadline)
+        }
+        ends.sort(by: >)
+        return ends
+    }
+
+    private func isLive(_ grant: HeldGrant, at now: Instant) -> Bool { isCounted(grant) && grant.deadline > now }
+
+    /// Of the present epoch, and of after the newest proposal that this guardian has heard of.
+    private func isCounted(_ grant: HeldGrant) -> Bool {
+        grant.epoch == highestEpoch && grant.proposalsOver >= proposalHeard
+    }
+
+    /// The part of the lease that a successor of this process may continue.
+    func bequest(at now: Instant) -> InheritedLease? {
+        guard let controllerSet else { return nil }
+        let held = grants.filter { $0.value.epoch == highestEpoch && $0.value.proposalsOver >= proposalHeard }
+        return InheritedLease(
+            application: application,
+            epoch: highestEpoch,
+            controllerSet: controllerSet,
+            deadlines: held.mapValues { min($0.deadline, now + LeaseTerms.longestPromise) },
+            awaitedPromotions: fenceState == .withheld ? promotions.hooks : nil
+        )
+    }
+
+    /// This guardian's part of a report.
+    package func report(at now: Instant) -> LeaseReport {
+        LeaseReport(
+            application: application,
+            highestEpoch: highestEpoch,
+            fencedSince: fenceState.fencedSince,
+            remaining: leaseEnd(at: now).map { $0 - now },
+            margin: margin(at: now),
+            held: grants.filter { isLive($0.value, at: now) }.mapValues(\.report),
+            pending: leaseEnd(at: now) == nil || fenceState.fencedSince != nil || openUntil(at: now) != nil
+                ? nil : fenceState == .withheld ? .promotion : .fence,
+            closings: closings.report(at: now)
+        )
+    }
+
+    /// Until when writes are known to get through: the lease lasts, and the fence has confirmed it. `nil` if that is not so now.
+    package func openUntil(at now: Instant) -> Instant? {
+        now < confirmedUntil ? leaseEnd(at: now).map { min($0, confirmedUntil) } : nil
+    }
+
+    package var unplannedClosings: Int { closings.count }
+
+    /// Whether `/active` answers 200: this region is active, the runbook has activated it, and the fence is open.
+    package func isActive(at now: Instant) -> Bool {
+        guard let assignment, assignment.region == region, assignment.epoch == highestEpoch, assignment.isActivated
+        else { return false }
+        return fenceState == .open && openUntil(at: now) != nil
+    }
+}
+
+extension LeaseHolder.FenceState {
+    /// The number of the first report after the fence had closed; `nil` while writes are possible.
+    package var fencedSince: ReportNumber? {
+        switch self {
+        case .fenced(let since): since
+        case .withheld, .opening, .open, .closing: nil
+        }
+    }
+}
+
+/// A grant as a guardian counts it: with the instant at which it ends on the guardian's own clock.
+struct HeldGrant: Hashable, Sendable {
+    var epoch: Epoch
+    var deadline: Instant
+    /// The report that it answers; zero for one that was inherited from the process before.
+    var report: ReportNumber
+    var proposalsOver: ProposalNumber
+}

@@ -1,0 +1,119 @@
+import Domain
+import OperatorAPI
+
+// A page begins with whether customers can use the applications, and has their briefing. It is added when the page is sent, so that a
+// page which is late or repeated is true; the journal has what happened.
+extension AdminRequests {
+    func briefed(_ pending: PendingNotification) -> Notification {
+        var page = pending.notification
+        guard page.severity == .page, !cluster.isForCustomers(page) else { return page }
+        let incident = page.incident.flatMap { cluster.incidents[$0] }
+        let builders = builders(
+            of: page.application.map { [$0] } ?? incident?.applications ?? [],
+            on: pending.channel.id
+        )
+        page.title = Self.title(page.title, builders)
+        page.details = Self.details(page.details, about: incident?.subject, builders, at: now.wall).map {
+            $0.withReason(page.incident)
+        }
+        return page
+    }
+
+    /// What stands behind the link in a page: the title, and the lines below it.
+    func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [String] {
+        guard let incident = cluster.incidents[id], incident.resolvedAt == nil else { return [] }
+        let builders = builders(of: incident.applications, on: channel)
+        let own =
+            (incident.subject.isLossOfService ? [] : [incident.cause].compactMap(\.self))
+            + incident.subject.lastLines(of: id)
+        return [Self.title(incident.headline, builders)]
+            + Self.details(own, about: incident.subject, builders, at: now.wall)
+    }
+
+    /// Of those that the channel is for. What names no application concerns all.
+    private func builders(of applications: [ApplicationID], on channel: ChannelID) -> [BriefingBuilder] {
+        let named = Set(applications)
+        return cluster.applicationsByPriority.filter { named.isEmpty || named.contains($0) }
+            .compactMap { cluster.applications[$0] }
+            .filter { named.count == 1 || $0.plan.communications.channel(to: channel.rawValue) != nil }
+            .map { BriefingBuilder(of: $0, by: recovery) }
+    }
+
+    private static func title(_ title: String, _ builders: [BriefingBuilder]) -> String {
+        guard let worst = Briefing.Service.worst(of: builders.map { ($0.application, $0.service) }) else {
+            return title
+        }
+        let drill = title.hasPrefix(Notification.drillMark) ? Notification.drillMark : ""
+        let rest = title.trimmingPrefix(drill).trimmingPrefix(worst.applications.headline(""))
+        return "\(drill)\(worst.service.words(about: worst.applications.names)): \(rest)"
+    }
+
+    private static func details(
+        _ lines: [String],
+        about subject: IncidentSubject?,
+        _ builders: [BriefingBuilder],
+        at now: Timestamp
+    ) -> [String] {
+        let (news, ending) = (
+            Array(lines.dropLast(Briefing.Next.lineCount)), Array(lines.suffix(Briefing.Next.lineCount))
+        )
+        let isOutage = subject?.isLossOfService == true
+        let concerned = builders.filter { isOutage || $0.service == .notServed }
+        guard builders.count == 1, let builder = builders.first else {
+            return concerned.isEmpty ? lines : news.atMost(mostNews) + overview(of: concerned.map(\.briefing))
+        }
+        guard !concerned.isEmpty else {
+            let causes = subject?.isAboutStandbys == true ? builder.faultsOfStandbys : []
+            return news + causes.filter { cause in !news.contains { cause.hasSuffix($0) } } + ending
+        }
+        var briefing = builder.briefing
+        let commands = briefing.choices.compactMap(\.command).map(\.withoutReason)
+        let facts = news.filter { line in !commands.contains(where: line.withoutReason.hasSuffix) }
+        // A page that asks something else must not end with the answer to the application's question.
+        if let answer = facts.lazy.compactMap({ line in
+            line.firstRange(of: "holdfast approve ").map { line[$0.lowerBound...] }
+        }).first {
+            return news.filter { !$0.hasSuffix(answer) } + Briefing.Next("to say yes", String(answer)).lines
+        }
+        // The page's own lines stay, as far as they say more.
+        let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
+        let known = causes + builder.reassurances
+        briefing.wrong =
+            causes
+            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(mostNews).map {
+                $0.withReason(builder.outage)
+            }
+        return briefing.rows(at: now).map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
+            + briefing.next.lines
+    }
+
+    /// No command stands there without its cost.
+    private static func overview(of briefings: [Briefing]) -> [String] {
+        let lines = briefings.sorted { $0.rank < $1.rank }.map { briefing in
+            let choice = briefing.choices.last.flatMap { choice in choice.command.map { "\(choice.text): \($0)" } }
+            return [briefing.headline, briefing.waitsFor.map { "it waits for \($0)" }, choice].compactMap(\.self)
+                .joined(separator: "; ")
+        }
+        return lines.atMost(BriefingBuilder.mostLines)
+            + Briefing.Next("to see how each stands", "holdfast status").lines
+    }
+
+    /// Each of thousands of agents may have a line; the incident has all.
+    private static var mostNews: Int { 30 }
+}
+
+extension IncidentSubject {
+    /// Whether it may follow from trouble between regions.
+    fileprivate var isAboutStandbys: Bool {
+        switch self {
+        case .exposure, .check, .obstacles: true
+        case _: false
+        }
+    }
+}
+
+extension String {
+    fileprivate var withoutReason: String {
+        firstRange(of: " --reason ").map { String(self[..<$0.lowerBound]) } ?? self
+    }
+}

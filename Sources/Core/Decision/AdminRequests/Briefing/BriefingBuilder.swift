@@ -1,0 +1,352 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+/// Makes the ``Briefing`` of one application from what a controller knows, whether it leads or not.
+///
+/// This file has the situations in their order. `Service.swift` says whether customers can use the application, `Causes.swift` what is
+/// wrong, and `Choices.swift` what people can do.
+struct BriefingBuilder {
+    let recovery: Recovery
+    let state: ApplicationState
+    let service: Briefing.Service
+    /// Those that concern the application, or all applications.
+    let openIncidents: [Incident]
+
+    init(of state: ApplicationState, by recovery: Recovery) {
+        (self.recovery, self.state) = (recovery, state)
+        service = recovery.serviceNow(of: state)
+        openIncidents = recovery.cluster.openIncidents(concerning: state.plan.application)
+    }
+
+    var monitoring: Monitoring { recovery.monitoring }
+    var cluster: ClusterState { recovery.cluster }
+    var now: Moment { recovery.now }
+    var application: ApplicationID { state.plan.application }
+    var active: RegionID { state.assignment.region }
+
+    /// The first situation that fits.
+    var briefing: Briefing {
+        let situations = [
+            withoutQuorum, afterRestore, behindAgents, asked, proposed,
+            { (executing() ?? unfinished()).map(withWayOut) }, inTrouble,
+        ]
+        var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
+        found.since = service == .served ? nil : troubledSince
+        found.wrong = found.wrong.unique.atMost(Self.mostLines)
+        found.did = deeds
+        return withReasons(found)
+    }
+
+    /// One that says what is wrong in the active region, and nothing more yet.
+    func make(_ need: Briefing.Need, _ summary: String, next: Briefing.Next) -> Briefing {
+        var briefing = Briefing(
+            service,
+            need,
+            headline: "\(service.words(about: application.rawValue)): \(summary)",
+            next: next
+        )
+        briefing.wrong = causes
+        return briefing
+    }
+
+    func explanation(of region: RegionID) -> Briefing.Next {
+        Briefing.Next("to see the evidence about \(region)", "holdfast explain \(region)")
+    }
+
+    // MARK: The controllers cannot act
+
+    private func withoutQuorum() -> Briefing? {
+        guard let trouble = monitoring.undecided(at: now) else { return nil }
+        var briefing = make(.action, "no decisions are possible", next: .controllers)
+        briefing.wrong.insert(trouble.reason, at: 0)
+        briefing.waitsFor = "a leader, and a majority of the coordination store: nothing moves until then"
+        return briefing
+    }
+
+    private func afterRestore() -> Briefing? {
+        guard state.isHeld else { return nil }
+        let next = Briefing.Next("to see what the databases of each region are now", "holdfast agents")
+        if let declared = state.openProposal?.target {
+            var briefing = make(.patience, "it is declared active in \(declared)", next: next)
+            briefing.waitsFor = "the leases from before the restore to end"
+            return briefing
+        }
+        var briefing = make(.action, "the controllers were restored, and do not know where it is active", next: next)
+        briefing.waitsFor = "your decision: nothing happens by itself"
+        briefing.choices = state.plan.regions.filter { $0.role != .witness }.map {
+            Briefing.Choice(
+                "\($0.id) has the newest data: it takes writes from now on",
+                command: "holdfast declare \(application) --active \($0.id) --reason …"
+            )
+        }
+        return briefing
+    }
+
+    private func behindAgents() -> Briefing? {
+        guard let claim = monitoring.leases.keepers[application]?.guardiansAhead.first else { return nil }
+        let next = Briefing.Next("to see which agents know which epoch", "holdfast agents")
+        var briefing = make(.action, "no leases are granted", next: next)
+        briefing.wrong.insert(
+            "agent \(claim.agent) knows epoch \(claim.epoch), the store has \(state.assignment.epoch)",
+            at: 0
+        )
+        briefing.waitsFor =
+            "a person: restore the controllers if their store was set back, or drain an agent that is wrong"
+        return briefing
+    }
+
+    // MARK: It is being recovered
+
+    private func asked() -> Briefing? {
+        let questions = cluster.questions.values.map(\.question).filter { $0.application == application }
+        let drill = cluster.openDrill(of: application)?.id
+        for question in questions.sorted(by: { $0.id < $1.id }) {
+            guard let (yes, no, loss) = sides(of: question, besides: drill) else { continue }
+            let approval = "holdfast approve \(question.id)"
+            var briefing = make(.action, "it waits for your answer", next: Briefing.Next("to say yes", approval))
+            briefing.waitsFor = "your answer: \(question.text)"
+            briefing.choices = [
+                Briefing.Choice("no: \(no)", command: "holdfast reject \(question.id) --reason …"),
+                Briefing.Choice("yes: \(yes)", command: approval, loss: loss),
+            ]
+            return briefing
+        }
+        return nil
+    }
+
+    private func proposed() -> Briefing? {
+        guard let proposal = state.openProposal else { return nil }
+        var briefing = make(.patience, "it is moving to \(proposal.target)", next: explanation(of: active))
+        let end = TimeText(now: now.wall).relative(proposal.deadline)
+        briefing.waitsFor =
+            "proof that \(active) takes no more writes. Then Holdfast moves it to \(proposal.target) by itself; it gives up \(end)"
+        return briefing
+    }
+
+    private func executing() -> Briefing? {
+        guard let execution = cluster.openRecovery(of: application) else { return nil }
+        let (view, header) = (execution.view(at: now), execution.state.header)
+        if view.state == .waitingForPerson, let halt = execution.halt { return halted(halt, in: header) }
+        let summary =
+            if view.state != .running {
+                "\(view.id) is being stopped"
+            } else if header.isMove {
+                "it is moving to \(header.target)"
+            } else {
+                header.preparing == nil
+                    ? "\(header.scenario) repairs \(active)" : "its move to \(header.target) is being prepared"
+            }
+        var briefing = make(
+            .patience,
+            summary,
+            next: Briefing.Next("to watch it", "holdfast executions follow \(view.id)")
+        )
+        briefing.waitsFor = view.waitingFor.first
+        return briefing
+    }
+
+    private func halted(_ halt: Execution.Halt, in header: ExecutionHeader) -> Briefing {
+        let (id, step) = (header.id, halt.step.id)
+        let retry = "holdfast executions retry \(id) \(step) --reason …"
+        let then = header.preparing == nil ? "" : "; then the move begins\(state.fenceWords)"
+        // A try that may have taken effect is not repeated before someone has looked.
+        let next =
+            halt.mayTryAgain && !halt.isInDoubt
+            ? Briefing.Next("to try it again, once the cause is repaired\(then)", retry)
+            : Briefing.Next("to see what the step has done", "holdfast executions show \(id)")
+        let what = halt.isInDoubt ? "may or may not have been done" : "has failed"
+        var briefing = make(.action, "the step \(step) of \(id) \(what)", next: next)
+        briefing.wrong.insert("\(step) \(halt.isInDoubt ? "is in doubt" : "failed"): \(halt.reason)", at: 0)
+        briefing.waitsFor = "your decision: nothing happens by itself"
+        briefing.choices =
+            (halt.mayTryAgain
+                ? [Briefing.Choice("retry: the step runs again, and the rest after it\(then)", command: retry)] : [])
+            + [
+                Briefing.Choice(
+                    "skip: \(cost(ofSkipping: halt.step, in: header))\(then)",
+                    command: "holdfast executions skip \(id) \(step) --reason …"
+                ),
+                Briefing.Choice(
+                    "abort: \(cost(ofAborting: header))",
+                    command: "holdfast executions abort \(id) --reason …"
+                ),
+            ]
+        return briefing
+    }
+
+    private func unfinished() -> Briefing? {
+        guard let move = cluster.unfinishedMove(of: state) else { return nil }
+        let freeze = cluster.freeze(of: application, at: now.wall)
+        let next =
+            freeze == nil
+            ? Briefing.Next("to run its runbook again, once the cause is repaired", state.finishingMove)
+            : unfreezing("which blocks the move")
+        var briefing = make(.action, "its move to \(active) is not finished", next: next)
+        let view = cluster.executions[move.id]?.view(at: now)
+        let failed = (view?.steps ?? []).filter { $0.state == .failed }.map { "\($0.id) failed: \($0.reason ?? "")" }
+        briefing.wrong +=
+            ["\(move.id) has ended early, \(view?.outcome?.rawValue ?? ""), for this reason: \(view?.reason ?? "")"]
+            + failed
+        briefing.waitsFor = "a person to finish the move: nothing happens by itself"
+        return briefing
+    }
+
+    // MARK: Nothing is under way
+
+    private func inTrouble() -> Briefing? {
+        guard service != .served else { return nil }
+        let suspected = monitoring.suspected(active, of: state)
+        let wait = suspected.map { TimeText.short($0.at - now.instant) } ?? ""
+        let holds = recovery.moves.denials(of: state)
+        if let suspected, suspected.verdict == .healthy || holds.isEmpty && verdict == .healthy {
+            let isBack = suspected.verdict == .healthy
+            var briefing = make(
+                .patience,
+                "\(active) \(isBack ? "seems to be well again" : "may be in trouble")",
+                next: explanation(of: active)
+            )
+            briefing.waitsFor =
+                "the verdict: \(active) counts as \(suspected.verdict.rawValue) in \(wait) if nothing changes"
+            return briefing
+        }
+        guard let verdict, verdict != .healthy, !monitoring.isBlind(at: now.instant) else { return withoutVerdict() }
+        if !holds.isEmpty, holds.allSatisfy({ $0.gate == .simultaneousFailovers }) {
+            var briefing = make(.patience, "its failover waits for its turn", next: explanation(of: active))
+            briefing.waitsFor = "other applications: \(holds.map(\.reason).joined(separator: "; "))"
+            return briefing
+        }
+        let scenario = recovery.comingScenario(on: verdict, of: state)
+        // No hold is recorded for a repair in place.
+        if let scenario, !scenario.movesRegion, cluster.freeze(of: application, at: now.wall) != nil {
+            var briefing = make(
+                .action,
+                "its repair is held by a freeze",
+                next: unfreezing("and let \(scenario.id) go on")
+            )
+            briefing.waitsFor = "the freeze to end"
+            return briefing
+        }
+        if holds.isEmpty, let scenario {
+            var briefing = make(.patience, verdict.plainly(active), next: explanation(of: active))
+            let delay = recovery.delay(of: scenario.when, on: active, of: application)
+            let lasting = delay.map { " when this has lasted \($0.text)" } ?? ""
+            briefing.waitsFor = "the scenario \(scenario.id), which starts by itself\(lasting)"
+            return briefing
+        }
+        let isHeld = scenario != nil
+        var briefing = make(
+            .action,
+            isHeld ? "its failover is held" : verdict.plainly(active),
+            next: explanation(of: active)
+        )
+        briefing.wrong += isHeld ? holds.map { "held: \($0)" } : []
+        briefing.waitsFor =
+            isHeld
+            ? "the hold to end, or your decision"
+            : "your decision: nothing happens by itself, \(whyNothingHappens(on: verdict))"
+        offerFailover(in: &briefing, isHeld: isHeld)
+        return briefing
+    }
+
+    /// Something is wrong in a region that is not judged bad, or this controller cannot tell.
+    private func withoutVerdict() -> Briefing {
+        guard !monitoring.isBlind(at: now.instant), verdict != nil else {
+            var briefing = make(.patience, "too little is known about \(active)", next: renewal ?? .agents)
+            briefing.waitsFor = "reports of agents to controller \(recovery.settings.id): nothing moves without them"
+            return briefing
+        }
+        let ofAgent = renewal ?? startOfAgent
+        let isDatabase = ofAgent == nil && monitoring.refusalOfDatabases(to: application, in: active) != nil
+        let summary =
+            ofAgent != nil
+            ? "a host in \(active) may refuse writes, since its agent is away"
+            : isDatabase ? "its database in \(active) takes no writes" : "something needs a repair"
+        let next = ofAgent ?? firstIncident ?? .agents
+        var briefing = make(.action, summary, next: next)
+        briefing.wrong += incidentLines
+        briefing.waitsFor = "a repair: nothing happens by itself, since \(active) counts as healthy"
+        // Not back from a move that has promoted nothing. And the database may just be starting: it must be fenced, and people look first.
+        if isDatabase, monitoring.writesStopped(of: state) != nil, state.plan.fencing == .lease {
+            offerFailover(in: &briefing, isHeld: false)
+            briefing.next = next
+        }
+        return briefing
+    }
+
+    private func serving() -> Briefing {
+        let readiness = recovery.readiness(of: state)
+        let ready = Briefing.Next("to see whether a failover would succeed now", "holdfast ready \(application)")
+        let faults = faultsOfStandbys + recovery.alerting.troubleOfHosts(of: state)
+        var briefing: Briefing
+        if let freeze = cluster.freeze(of: application, at: now.wall) {
+            let next = unfreezing("when \(freeze.by) is done")
+            briefing = make(.repair, "it is frozen, and would not be moved", next: next)
+        } else if !readiness.obstacles.isEmpty {
+            let summary =
+                hasJustMoved
+                ? "it has moved to \(active), and could not fail over again yet" : "it could not fail over if it had to"
+            briefing = make(.repair, summary, next: remedy(among: readiness.obstacles) ?? ready)
+            briefing.waitsFor = readiness.target.flatMap(waitUntilHealthy) ?? "a repair: nothing happens by itself"
+        } else if !faults.isEmpty || !openIncidents.isEmpty {
+            briefing = make(
+                .repair,
+                "something needs a repair",
+                next: firstIncident ?? .agents
+            )
+            briefing.wrong += faults.isEmpty ? incidentLines : []
+            briefing.waitsFor = "a repair: nothing happens by itself"
+        } else {
+            let summary = readiness.doubt == nil ? "all is well" : "it is not known yet whether it could fail over"
+            return make(.nothing, summary, next: ready)
+        }
+        briefing.wrong += faults + readiness.obstacles.map { "not ready for a failover: \($0.summary)" }
+        return briefing
+    }
+
+    private func waitUntilHealthy(_ region: RegionID) -> String? {
+        guard let suspected = monitoring.suspected(region, of: state), suspected.verdict == .healthy else { return nil }
+        return "\(region) to count as healthy, in \(TimeText.short(suspected.at - now.instant)) if nothing changes"
+    }
+
+    // MARK: Finishing
+
+    private var incidentLines: [String] {
+        openIncidents.map {
+            "\($0.id): \($0.headline)\($0.subject.isLossOfService ? "" : $0.cause.map { ": \($0)" } ?? "")"
+        }
+    }
+
+    private var firstIncident: Briefing.Next? {
+        openIncidents.first.map { Briefing.Next("to see how \($0.id) stands", $0.subject.command(of: $0.id)) }
+    }
+
+    var outage: IncidentID? { openIncidents.first(where: \.subject.isLossOfService)?.id }
+
+    private func withReasons(_ briefing: Briefing) -> Briefing {
+        var briefing = briefing
+        briefing.next.command = briefing.next.command.withReason(outage)
+        briefing.wrong = briefing.wrong.map { $0.withReason(outage) }
+        briefing.choices = briefing.choices.map {
+            Briefing.Choice($0.text, command: $0.command?.withReason(outage), loss: $0.loss)
+        }
+        return briefing
+    }
+
+    /// The journal takes a region that is activated as serving, though the move may have more to do.
+    private var troubledSince: Timestamp? {
+        let run = cluster.openRecovery(of: application)?.state
+        return state.lossSince ?? run?.header.incident.flatMap { cluster.incidents[$0]?.openedAt } ?? run?.startedAt
+            ?? monitoring.writesStopped(of: state)
+    }
+
+    /// What fits on a telephone.
+    static let mostLines = 12
+}
+
+extension String {
+    /// With nothing left to fill in: the journal gets the incident as the reason of a command.
+    func withReason(_ incident: IncidentID?) -> String {
+        replacing("--reason …", with: "--reason \(incident?.rawValue ?? "'as advised'")")
+    }
+}

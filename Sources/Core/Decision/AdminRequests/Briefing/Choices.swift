@@ -1,0 +1,163 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// What people can do, and what each side costs. A failover is offered only where the gates would let it pass as it is written.
+extension BriefingBuilder {
+    /// Adds the two sides of leaving the active region, or why it cannot be left.
+    func offerFailover(in briefing: inout Briefing, isHeld: Bool) {
+        let targets = state.plan.targets(from: active)
+        let cause = FailoverCause.failover(Attribution(by: "", reason: ""))
+        let judged = targets.map { target in
+            let intent = Recovery.Intent(application: application, cause: cause, target: target)
+            return (target: target, denials: recovery.bestTarget(for: intent).denials)
+        }
+        let open = judged.filter { $0.denials.allSatisfy { [.freeze, .dataLoss].contains($0.gate) } }
+        let fewest = open.map(\.denials.count).min()
+        let best = recovery.mostAdvanced(
+            of: open.filter { $0.denials.count == fewest }.map(\.target),
+            for: cause,
+            state
+        )
+        if let rollback = recovery.bestRollback(of: state), best.map({ losesLess(rollback, than: $0) }) ?? true {
+            return offer(rollback, in: &briefing)
+        }
+        guard let (target, denials) = open.first(where: { $0.target == best }) else {
+            guard let (target, denials) = judged.first else { return }
+            briefing.wrong += denials.map { isHeld ? "held: \($0)" : "it cannot move: \($0)" }
+            briefing.waitsFor = "a repair of \(active), or of what keeps \(target) from taking over"
+            briefing.next = renewal ?? Briefing.Next("to see what a failover lacks", "holdfast ready \(application)")
+            return
+        }
+        let gates = denials.map(\.gate)
+        var going: Briefing.Next
+        var text = cost(ofMovingTo: target)
+        if gates.contains(.freeze) {
+            // A failover by a scenario passes more gates than one by a person.
+            let movesThen = isHeld && recovery.moves.denials(of: state).map(\.gate) == [.freeze]
+            going = unfreezing(movesThen ? "and let it move to \(target)" : "before anything can move")
+            if !movesThen { text = "end the freeze, and look again; then you can \(text)" }
+        } else {
+            let options =
+                (targets.count > 1 ? ["--to \(target)"] : []) + (gates.isEmpty ? [] : [acceptance(in: target)])
+            let words = ["holdfast failover \(application)"] + options + ["--reason …"]
+            going = Briefing.Next("to go on in \(target)", words.joined(separator: " "))
+        }
+        briefing.choices = [
+            waiting,
+            Briefing.Choice(text, command: going.command, loss: recovery.loss(in: target, state)?.loss),
+        ]
+        // A wrong failover is worse than a late one: people look first where customers may be served, or any amount may be lost.
+        if gates == [.dataLoss], recovery.loss(in: target, state) == nil {
+            going = Briefing.Next(
+                "to see whether the standby tells how far it is behind",
+                "holdfast objectives \(application)"
+            )
+        }
+        briefing.next = renewal ?? (service == .notServed ? going : briefing.next)
+    }
+
+    var waiting: Briefing.Choice {
+        Briefing.Choice("repair \(active), or wait for it: nothing is lost, and the trouble lasts until then")
+    }
+
+    private func losesLess(_ rollback: Rollback, than standby: RegionID) -> Bool {
+        guard let own = rollback.loss?.loss else { return false }
+        return recovery.loss(in: standby, state).map { own < $0.loss } ?? true
+    }
+
+    func unfreezing(_ condition: String) -> Briefing.Next {
+        let scope = state.freeze?.isInForce(at: now.wall) == true ? "" : " of all applications"
+        return Briefing.Next("to end the freeze\(scope), \(condition)", state.unfreezing(at: now.wall))
+    }
+
+    private func acceptance(in target: RegionID) -> String {
+        recovery.loss(in: target, state).map { "--accept-loss \($0.loss.withRoom)" }
+            ?? "--override \(GateOverride.unknownLoss.rawValue)"
+    }
+
+    /// Where an agent of the active region is missing only for its certificate.
+    var renewal: Briefing.Next? {
+        recovery.alerting.firstRenewal(in: active).map {
+            Briefing.Next(
+                "to renew the certificate, in the directory of holdfast init; then copy the files that it names, and reload the agent",
+                $0
+            )
+        }
+    }
+
+    /// Where a guardian is silent in a region that is well.
+    var startOfAgent: Briefing.Next? {
+        recovery.activeGuardians(of: state).first {
+            $0.isUnheard(for: state.plan.detection.silenceAfter, at: now.instant)
+        }
+        .map { Briefing.Next("on the host of agent \($0.id)", "systemctl start holdfast-agent") }
+    }
+
+    /// The first command that repairs something, or else the first that shows more.
+    func remedy(among obstacles: [ReadinessView.Obstacle]) -> Briefing.Next? {
+        let remedies = obstacles.compactMap(\.fix).filter { $0.command != nil }
+        guard let remedy = remedies.first(where: \.isRepair) ?? remedies.first, let command = remedy.command else {
+            return nil
+        }
+        let purpose = [remedy.introduction, remedy.effect].compactMap(\.self).joined(separator: ", ")
+        return Briefing.Next(purpose.isEmpty ? (remedy.isRepair ? "to fix it" : "to see why") : purpose, command)
+    }
+
+    // MARK: Costs
+
+    private func cost(ofMovingTo target: RegionID) -> String {
+        let time = recovery.alerting.measuredRunbook(of: state.plan).map {
+            "customers are served in about \($0.roundedUp.text)"
+        }
+        let allowed = state.plan.objectives.rpo.map { "; the plan allows \($0.text)" } ?? ""
+        let loss =
+            recovery.loss(in: target, state).map {
+                "at most \($0.summary) stay behind in \(active), and are lost unless you fetch them later\(allowed)"
+            }
+            ?? (state.plan.mayLoseWrites ? "it is unknown how many writes stay behind in \(active)" : nil)
+        let costs = [time, loss].compactMap(\.self).joined(separator: ", and ")
+        let others = monitoring.otherStandbys(than: target, of: state).filter { $0.isAhead || $0.isSynchronous }
+        let warnings = others.map { "; \($0.summary(beside: target))" }.joined()
+        return "go on in \(target)\(costs.isEmpty ? "" : ": \(costs)")\(warnings)"
+    }
+
+    /// What yes and no do; `nil` for a question that no recovery waits for.
+    func sides(of question: Question, besides drill: ExecutionID?) -> (yes: String, no: String, loss: Duration?)? {
+        switch question.subject {
+        case .scenario(let scenario, let target):
+            let yes = target == active ? "\(scenario) runs in \(active)" : cost(ofMovingTo: target)
+            let loss = target == active ? nil : recovery.loss(in: target, state)?.loss
+            return (yes, "nothing is lost, and the trouble lasts until \(active) is repaired", loss)
+        case .step(let execution, let step):
+            guard execution != drill else { return nil }
+            let rest = service == .served ? "" : ", and the trouble lasts until a person decides otherwise"
+            let loss = cluster.executions[execution].flatMap { self.loss(of: $0.state.header) }
+            return (
+                "\(execution) goes on\(loss.map { "; the move \($0)" } ?? "")", "the step \(step) fails\(rest)", nil
+            )
+        case .announcement, .drill: return nil
+        }
+    }
+
+    func cost(ofSkipping step: Step, in header: ExecutionHeader) -> String {
+        if step.action.controllerStep == .dnsFailover {
+            return "DNS points to \(header.source) until it is repaired, or you change it yourself"
+        }
+        if step.action.controllerStep == .httpVerify {
+            return "the rest runs, though the application did not answer as it should"
+        }
+        return switch step.action.agentStep {
+        case .database(_, .promote): "the database takes no writes unless you have promoted it yourself"
+        case .database(_, .fence):
+            "writes that the new database has not received are lost, also those that the old one takes from now on"
+        case _: "the rest runs without what \(step.id) does"
+        }
+    }
+
+    func cost(ofAborting header: ExecutionHeader) -> String {
+        guard header.isMove else { return "nothing more starts, and \(application) stays in \(active)" }
+        let rest = state.assignment.isActivated ? "" : "; customers are not served until the move is finished"
+        return "nothing more starts, and it does not go back to \(header.source)\(rest)"
+    }
+}

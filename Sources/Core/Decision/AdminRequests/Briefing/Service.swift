@@ -1,0 +1,90 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// Whether customers can use an application. Yes and no both need evidence: all else is `unknown`.
+extension Recovery {
+    func serviceNow(of state: ApplicationState) -> Briefing.Service {
+        let service = serviceAsKnown(of: state)
+        // A controller that is cut off does not hear that the others have moved the application.
+        return service == .notServed && monitoring.undecided(at: now) != nil ? .unknown : service
+    }
+
+    private func serviceAsKnown(of state: ApplicationState) -> Briefing.Service {
+        let region = state.assignment.region
+        let writes = serviceOfWrites(to: state)
+        if state.isHeld { return writes == .notServed ? .notServed : .unknown }
+        guard state.assignment.isActivated else { return .notServed }
+        let parts = [writes, serviceByVerdict(on: region, of: state), serviceAfterMove(of: state)]
+        if parts.contains(.notServed) { return .notServed }
+        let isAstray = state.plan.dns.contains { self.isAstray($0.id, of: state.plan.application) }
+        return parts.contains(.unknown) || isAstray || state.openProposal != nil ? .unknown : .served
+    }
+
+    /// The verdict of the cluster; this controller's own while the journal may be out of date.
+    func presentVerdict(on region: RegionID, of state: ApplicationState) -> Verdict? {
+        monitoring.undecided(at: now) == nil
+            ? state.verdicts[region] : monitoring.standingVerdict(on: region, of: state.plan.application)
+    }
+
+    /// The agents of the active region that have a fence for it.
+    func activeGuardians(of state: ApplicationState) -> [AgentView] {
+        guard state.plan.fencing == .lease else { return [] }
+        let (region, application, now) = (state.assignment.region, state.plan.application, now.instant)
+        return monitoring.agents.all(in: region) { $0.isExpected(at: now) && $0.lease(of: application) != nil }
+    }
+
+    private func serviceByVerdict(on region: RegionID, of state: ApplicationState) -> Briefing.Service {
+        let suspected = monitoring.suspected(region, of: state)?.verdict
+        let assessment = monitoring.assessment(of: region, for: state.plan.application)
+        guard !monitoring.isBlind(at: now.instant), suspected != .healthy else { return .unknown }
+        switch presentVerdict(on: region, of: state) {
+        case .healthy: return suspected == nil ? .served : .unknown
+        case .failed, .unreachable: return .notServed
+        // Without grants the region fences itself.
+        case .isolated: return state.plan.fencing == .lease ? .notServed : .unknown
+        case .degraded: return assessment?.failingChecks.isEmpty == false ? .notServed : .unknown
+        case .unknown, nil: return .unknown
+        }
+    }
+
+    /// One closed fence among open ones may be that of the database. A silent agent may get its grants from other controllers.
+    private func serviceOfWrites(to state: ApplicationState) -> Briefing.Service {
+        let (application, silence) = (state.plan.application, state.plan.detection.silenceAfter)
+        guard monitoring.refusalOfDatabases(to: application, in: state.assignment.region) == nil else {
+            return .notServed
+        }
+        let guardians = activeGuardians(of: state)
+        if guardians.allSatisfy({ $0.isOpen(for: application, at: now.instant) && !alerting.isRefused($0.id) }) {
+            return .served
+        }
+        let isClosed = guardians.allSatisfy {
+            $0.isFenced(for: application) && $0.isHeard(within: silence, at: now.instant)
+        }
+        return isClosed ? .notServed : .unknown
+    }
+
+    /// A healthy region serves no one while names lead to the old one.
+    private func serviceAfterMove(of state: ApplicationState) -> Briefing.Service {
+        guard let move = cluster.presentMove(of: state)?.state else { return .served }
+        let missing = move.steps.filter { progress in
+            switch progress.forward.stage {
+            case .succeeded, .passedOver: false
+            case .waiting, .running, .betweenTries, .failed, .inDoubt, .skipped: true
+            }
+        }
+        let names = missing.filter { $0.step.action.controllerStep == .dnsFailover }
+        if let end = move.endedAt {
+            // Records are repaired after the end, or people are told why not.
+            let isTold = state.plan.dns.contains {
+                cluster.openIncident(about: .dns($0.id, state.plan.application)) != nil
+            }
+            return !names.isEmpty && (isTold || now.wall - end < Self.longestRepair) ? .unknown : .served
+        }
+        if names.contains(where: { !$0.isDone }) { return .notServed }
+        let isUntried = missing.contains { $0.step.action.controllerStep == .httpVerify && !$0.isDone }
+        return names.isEmpty && !isUntried ? .served : .unknown
+    }
+
+    private static var longestRepair: Duration { .seconds(30) }
+}

@@ -1,0 +1,49 @@
+import Domain
+import OperatorAPI
+
+// An order with a key is carried out once. The key is committed with the order's own records, so the next leader has both or neither.
+extension AdminRequests {
+    /// Whether the order is to be looked at. If not, it has got its answer.
+    mutating func isNew(_ key: IdempotencyKey?, for request: RequestNumber) -> Bool {
+        // Others do nothing but point to the leader.
+        guard let key, isLeader else { return true }
+        guard let answer = answer(toRepetitionOf: key) else {
+            keysUnderWay[request] = key
+            return true
+        }
+        emit(.answer(request, answer))
+        return false
+    }
+
+    private func answer(toRepetitionOf key: IdempotencyKey) -> OperatorAnswer? {
+        if let first = cluster.access.order(like: key) {
+            guard first.key == key else {
+                let message = "the key \(key.text) was used for another order; give each order a key of its own"
+                return OperatorAnswer(refusal: .keyReused, message)
+            }
+            return (try? OperatorJSON.answer(from: Array(first.answer.utf8)))
+                ?? OperatorAnswer(.done, "it was done before")
+        }
+        if keysUnderWay.values.contains(where: { $0.text == key.text && $0.by == key.by }) {
+            let message = "the first order with the key \(key.text) is still under way; send it again in a moment"
+            return OperatorAnswer(refusal: .keyInUse, message)
+        }
+        return context.refusal(ofKinds: JournalKinds.access).map { OperatorAnswer(.refused, $0) }
+    }
+
+    /// At the end of each event. An order that was refused may be tried again with its key.
+    mutating func recordKeys() {
+        guard !keysUnderWay.isEmpty else { return }
+        guard isLeader else { return keysUnderWay = [:] }
+        for case .answer(let request, var answer) in context.outcome.immediate + context.outcome.afterCommit {
+            guard let key = keysUnderWay.removeValue(forKey: request), answer.outcome == .done else { continue }
+            if OperatorJSON.body(of: answer).count > Self.longestKept { answer.body = nil }
+            record(
+                .access(.orderTaken(key: key, answer: String(decoding: OperatorJSON.body(of: answer), as: UTF8.self)))
+            )
+        }
+    }
+
+    /// In bytes. Of a longer answer only its message is kept.
+    private static var longestKept: Int { 16 * 1024 }
+}

@@ -1,0 +1,176 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// What a controller tells monitoring systems. A follower tells the same about applications as the leader, so that an election makes no gap.
+// No label has many values: none names an agent, an incident, an execution or a person.
+extension AdminRequests {
+    var measures: Metrics {
+        var metrics = Metrics(isConfirmed: isConfirmed, isLeader: isLeader)
+        metrics.gauge(
+            "controller_journal_position",
+            "The last record that it has.",
+            [:],
+            Double(cluster.position.rawValue)
+        )
+        measureStore(in: &metrics)
+        measureAgents(in: &metrics)
+        measureMoves(in: &metrics)
+        let overdue = Dictionary(grouping: recovery.drillViews(at: now).filter(\.isOverdue), by: \.application)
+        for objectives in alerting.objectives(at: now.instant) {
+            guard let state = cluster.applications[objectives.application] else { continue }
+            measure(state, drillsOverdue: overdue[objectives.application]?.count ?? 0, in: &metrics)
+            Self.measure(objectives, in: &metrics)
+        }
+        return metrics
+    }
+
+    /// Whether the store has confirmed within the last seconds that a controller leads.
+    var isConfirmed: Bool { monitoring.knownLeader(at: now) != nil }
+
+    private func measureStore(in metrics: inout Metrics) {
+        let members = monitoring.storeMembers(at: now)
+        for member in members.all {
+            metrics.gauge(
+                "store_member_healthy",
+                "1 while the member of etcd is in the quorum, is connected to its peers, and has room.",
+                ["member": member.probed.name, "region": member.region?.rawValue ?? "unknown"],
+                is: member.probed.state == .healthy && members.all.allSatisfy { members.areConnected(member, $0) }
+            )
+        }
+    }
+
+    private func measureAgents(in metrics: inout Metrics) {
+        let silence = monitoring.shortestSilence
+        for (region, agents) in Dictionary(grouping: monitoring.agents.values, by: \.region).sorted(by: {
+            $0.key < $1.key
+        }) {
+            let expected = agents.filter { $0.isExpected(at: now.instant) }
+            let heard = expected.count { $0.hasReported && !$0.isUnheard(for: silence, at: now.instant) }
+            for (state, count) in [
+                ("heard", heard), ("silent", expected.count - heard), ("drained", agents.count(where: \.isDrained)),
+            ] {
+                metrics.gauge(
+                    "agents",
+                    "Agents, as this controller hears them.",
+                    ["region": region.rawValue, "state": state],
+                    Double(count)
+                )
+            }
+            let shortages = expected.reduce(0) { $0 + ($1.hello?.shortages.count ?? 0) }
+            metrics.gauge(
+                "shortages",
+                "Disks, connections and slots that run out on hosts of agents.",
+                ["region": region.rawValue],
+                Double(shortages)
+            )
+        }
+    }
+
+    /// Each series is there from the beginning: the first move of a kind is an increase too.
+    private func measureMoves(in metrics: inout Metrics) {
+        let moves = cluster.executions.values.filter(\.state.header.isMove)
+        for kind in [ExecutionHeader.Kind.automatic, .manual] {
+            for outcome in ExecutionOutcome.allCases {
+                let count = moves.count { $0.state.header.kind == kind && $0.ending == outcome }
+                metrics.counter(
+                    "moves_total",
+                    "Moves that have ended.",
+                    ["kind": kind.rawValue, "outcome": outcome.rawValue],
+                    count
+                )
+            }
+        }
+    }
+
+    private func measure(_ state: ApplicationState, drillsOverdue: Int, in metrics: inout Metrics) {
+        let application = state.plan.application
+        let labels: Metrics.Labels = ["application": application.rawValue]
+        let (service, readiness) = (recovery.serviceNow(of: state), recovery.readiness(of: state))
+        let isReady = readiness.obstacles.isEmpty && readiness.doubt != nil ? nil : readiness.isReady
+        let halts = cluster.openRecovery(of: application)?.halt == nil ? 0 : 1
+        let questions = cluster.questions.values.count { $0.question.application == application } + halts
+        metrics.gauge(
+            "application_served",
+            "1 while customers can use it; missing while that is unknown.",
+            labels,
+            is: service == .unknown ? nil : service == .served
+        )
+        metrics.gauge(
+            "application_ready",
+            "1 while a failover would succeed; missing while that is unknown.",
+            labels,
+            is: isReady
+        )
+        metrics.gauge(
+            "application_frozen",
+            "1 during a freeze.",
+            labels,
+            is: cluster.freeze(of: application, at: now.wall) != nil
+        )
+        metrics.gauge(
+            "application_questions",
+            "Questions and failed steps that wait for a person.",
+            labels,
+            Double(questions)
+        )
+        metrics.counter(
+            "application_fence_closings_total",
+            "Times that a fence of its active region closed unplanned.",
+            labels,
+            state.fences.closings
+        )
+        metrics.gauge(
+            "application_drills_overdue",
+            "Drills that have not succeeded for too long.",
+            labels,
+            Double(drillsOverdue)
+        )
+        for region in state.plan.regions.map(\.id) {
+            let labels: Metrics.Labels = ["application": application.rawValue, "region": region.rawValue]
+            let isHealthy = recovery.presentVerdict(on: region, of: state).flatMap {
+                $0 == .unknown ? nil : $0 == .healthy
+            }
+            metrics.gauge(
+                "region_healthy",
+                "1 while its verdict is healthy; missing while that is unknown.",
+                labels,
+                is: isHealthy
+            )
+            metrics.gauge(
+                "application_active",
+                "1 for the region in which it is active.",
+                labels,
+                is: state.assignment.region == region
+            )
+        }
+    }
+
+    private static func measure(_ view: ObjectivesView, in metrics: inout Metrics) {
+        let labels: Metrics.Labels = ["application": view.application.rawValue]
+        let loss = view.targets.compactMap { $0.loss?.loss }.min()
+        metrics.gauge(
+            "application_loss_seconds",
+            "The writes that a failover would lose; missing while that is unknown.",
+            labels,
+            seconds: loss
+        )
+        metrics.gauge("application_loss_limit_seconds", "The plan's rpo.", labels, seconds: view.objectives.rpo)
+        metrics.gauge(
+            "application_recovery_seconds",
+            "How long a failover is expected to take.",
+            labels,
+            seconds: view.recovery?.expected
+        )
+        metrics.gauge("application_recovery_limit_seconds", "The plan's rto.", labels, seconds: view.objectives.rto)
+    }
+}
+
+extension Metrics {
+    /// What a controller tells from its first moment on.
+    init(isConfirmed: Bool, isLeader: Bool) {
+        self.init()
+        gauge("controller_leader", "1 where it leads.", is: isLeader && isConfirmed)
+        gauge("controller_quorum", "1 while the coordination store answers, and a controller leads.", is: isConfirmed)
+    }
+}

@@ -1,0 +1,147 @@
+import Domain
+import OperatorAPI
+
+/// Who is told: incidents, pages, the people on call, customers, follow-ups and objectives.
+struct Alerting: Layer {
+    enum Event {
+        case electionWon
+        case leadershipLost
+        case planApplied(channelsBefore: [ChannelID])
+        /// An operator's word on an incident.
+        case ordered(OperatorCommand, RequestNumber, by: OperatorName)
+        case found(Monitoring.Finding)
+        case notificationEnded(PendingNotification, failure: DeliveryFailure?)
+        case notifiedWithoutQuorum(PendingNotification, failure: DeliveryFailure?)
+        case rotaRead(ApplicationID, Rota, Turn?, failure: DeliveryFailure?)
+        case acknowledgementsSeen(SentPage, [Acknowledgement], failure: DeliveryFailure?)
+        case acknowledgedByLink(LinkAcknowledgement)
+        case storeTidied(failure: String?)
+        case certificateShown(PeerIdentity, CertificateFault)
+        /// A tick begins; nothing is published yet.
+        case lookBegan
+        case ticked
+        /// The leader has decided what can be decided now.
+        case decisionsEnded
+        case leaderTicked
+    }
+
+    private(set) var monitoring: Monitoring
+    var gathering = PageGathering()
+    var notifications = NotificationQueue()
+    var onCall = OnCallWatch()
+    var acknowledgements = AcknowledgementWatch()
+    /// Those that came by links, until the journal has them.
+    var linkAcknowledgements: [LinkAcknowledgement] = []
+    var controllers = ControllerPages()
+    var store = StoreWatch()
+    var guardians = LeaseHolderWatch()
+    var fencePages = FencePages()
+    var lapses = LapseWatch()
+    var hostWatch = HostWatch()
+    var lossWatch = LossWatch()
+    /// When this leader last looked at what agents have on their hosts.
+    var infrastructureSeenAt: Instant?
+
+    var context: ControllerContext {
+        _read { yield monitoring.context }
+        _modify { yield &monitoring.context }
+    }
+
+    init(_ context: ControllerContext) { monitoring = Monitoring(context) }
+
+    mutating func tell(monitoring event: Monitoring.Event) -> [Monitoring.Finding] { monitoring.handle(event) }
+
+    mutating func handle(_ event: Event) {
+        switch event {
+        case .electionWon:
+            notifyAgain()
+            tellCustomersAgain()
+        case .leadershipLost: stopLeading()
+        case .planApplied(let channels):
+            notifications.tryNow(at: now.instant)
+            pageChannels(besides: channels)
+        case .ordered(let command, let request, let name): changeIncident(command, for: request, by: name)
+        case .found(let finding): tellOf(finding)
+        case .notificationEnded(let pending, let failure): finish(pending, failure: failure)
+        case .notifiedWithoutQuorum(let pending, let failure): finishWithoutQuorum(pending, failure: failure)
+        case .rotaRead(let application, let rota, let turn, let failure):
+            note(turn, by: rota, of: application, failure: failure)
+        case .acknowledgementsSeen(let page, let seen, let failure): note(seen, of: page, failure: failure)
+        case .acknowledgedByLink(let acknowledgement): take(acknowledgement)
+        case .storeTidied(let failure): store.noteTidied(failure: failure)
+        case .certificateShown(let peer, let trouble): note(trouble, of: peer)
+        case .lookBegan: passOnLinkAcknowledgements()
+        case .ticked: review()
+        case .decisionsEnded: sendGathered()
+        case .leaderTicked: reviewAsLeader()
+        }
+    }
+
+    private mutating func tellOf(_ finding: Monitoring.Finding) {
+        switch finding {
+        case .twoHosts(let agent): pageAboutDouble(of: agent)
+        case .firstReport(let agent): noteFirstReport(of: agent)
+        case .fencesFoundOpen(let agent, let older): pageAboutOpenFences(of: agent, before: older)
+        case .verdictTaken(let verdict): page(about: verdict)
+        case .regionIsHealthy(let pair): settle(pair)
+        case .recordsStay(let records, let task): page(about: records, of: task)
+        case .quorumLost(let reason): pageWithoutQuorum(reason)
+        case .quorumIsBack(let trouble): noteQuorumIsBack(after: trouble)
+        case .agentGreeted, .writesWork, .hookPrinted, .hookAnswered: break
+        }
+    }
+
+    private mutating func review() {
+        speakForLeader()
+        sendWithoutQuorum()
+        watchExposure()
+        noteLapsedLeases()
+    }
+
+    private mutating func reviewAsLeader() {
+        pageAboutLaterEpochs()
+        pageAboutBlindness()
+        pageAboutChecks()
+        pageAboutThinLeases()
+        pageAboutLostGuardians()
+        reviewFences()
+        // These write records that a member which waits for its upgrade could not read.
+        let isReadByAll = context.olderMember == nil
+        if isReadByAll {
+            pageAboutStore()
+            pageAboutReadiness()
+            pageAboutHosts()
+        }
+        tellProgress()
+        watchAcknowledgements()
+        if isReadByAll {
+            escalate()
+            tellCustomers()
+            watchInfrastructure()
+            remindOfFollowUps()
+        }
+        sendNotifications()
+    }
+
+    /// When time alone may next let a review come to something; now, while a page waits for a moment.
+    var nextDue: Instant {
+        let lapse = lapses.isDecided ? nil : lapses.dueAt(after: context.startedAt)
+        let due = first(of: checkDues + controllers.notifications.dues + [lapse, lossWatch.hours.dueAt])
+        guard isLeader else { return due }
+        guard guardians.thinSince == nil, gathering.pages.isEmpty,
+            monitoring.agents.all(where: \.isTroubled).allSatisfy(\.notRunSince.isEmpty)
+        else { return now.instant }
+        let news = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
+        let pages = news.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues + fenceDues
+        return min(due, first(of: pages + storeDues + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
+    }
+
+    /// The next leader starts to watch these from the beginning.
+    private mutating func stopLeading() {
+        controllers.stopLeading()
+        hostWatch.stopLeading()
+        lossWatch.stopLeading()
+        (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
+        (store, guardians, fencePages, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), FencePages(), nil)
+    }
+}

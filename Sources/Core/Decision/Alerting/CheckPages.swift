@@ -1,0 +1,270 @@
+import Domain
+import Runbook
+
+// Problems that agents find on their own hosts and that people have to fix.
+extension Alerting {
+    /// A closed fence was opened without its agent: for a while there may have been two writers.
+    mutating func pageAboutOpenFences(of id: AgentID, before older: AgentReport?) {
+        guard let agent = monitoring.agents[id], let report = agent.report else { return }
+        let known = older?.process == report.process ? older?.host.fencesFoundOpen ?? [:] : [:]
+        for (application, times) in report.host.fencesFoundOpen.sorted(by: { $0.key < $1.key })
+        where times > known[application, default: 0] {
+            let subject = IncidentSubject.fence(agent.id, application)
+            let fact = IncidentFact.fenceFoundOpen(process: "\(report.process)", times: times)
+            // A controller that has just started hears again what its predecessor has paged.
+            guard !cluster.hasEverReported(fact, about: subject) else { continue }
+            raise(
+                subject,
+                "\(application): the closed fence of agent \(agent.id) in \(agent.region) was found open, and is closed again",
+                details: [
+                    "writes were possible there: compare the data of both sides, and find out who opened it",
+                    "times found open since the agent's process \(report.process) began: \(times)",
+                ],
+                facts: [fact]
+            )
+        }
+    }
+
+    /// Records at managed names that would not move with the application.
+    mutating func page(about staying: [DNSNeighbour], of task: DNSTask) {
+        guard let state = cluster.applications[task.application] else { return }
+        let subject = IncidentSubject.dnsNeighbours(task.group.id, task.application)
+        guard let first = staying.first else { return settle(subject, "all records of its names move with it") }
+        // An adoption tells of them itself, and before one there are wildcards, which do not count after it.
+        guard state.adoptedDNS.contains(task.group.id) else { return }
+        let others = staying.count > 1 ? " and \(staying.count - 1) more" : ""
+        let title = "\(task.application): \(first.name) \(first.type)\(others) would not move with it"
+        let details = monitoring.recordsThatStay(of: state).flatMap { $0.split(separator: "\n").map(String.init) }
+        let fact = IncidentFact.unmanagedRecords(
+            name: "\(first.name)",
+            type: "\(first.type)",
+            others: staying.count - 1
+        )
+        raiseOnce(fact, about: subject, title, details: details)
+    }
+
+    /// Pages for checks whose trouble no verdict shows: those that cannot be run, that warn, that are not critical, and those of
+    /// backups.
+    mutating func pageAboutChecks() {
+        let (idle, backups) = (idleChecks(at: now.instant), failingBackups(at: now.instant))
+        for (subject, agents) in idle.inOrder {
+            guard case .check(let check, let application) = subject,
+                isNews(subject, afterMovesOf: application)
+            else { continue }
+            raiseOnce(
+                .check(.notRun),
+                about: subject,
+                "\(application): the check \(check) cannot be run",
+                details: agents
+            )
+        }
+        let stopped = pageAboutStoppedStandbys()
+        for (subject, agents) in lastingWarnings(at: now.instant).inOrder where !stopped.contains(subject) {
+            guard case .check(let check, let application) = subject,
+                isNews(subject, afterMovesOf: application)
+            else { continue }
+            raiseOnce(.check(.warning), about: subject, "\(application): the check \(check) warns", details: agents)
+        }
+        for (subject, agents) in backups.inOrder {
+            guard case .check(let check, let application) = subject, !isToldOtherwise(check, of: application)
+            else { continue }
+            raiseOnce(
+                .check(.backupsFail),
+                about: subject,
+                "\(application): the backups fail the check \(check)",
+                details: agents
+            )
+        }
+        for (subject, agents) in uncountedFailures(at: now.instant).inOrder {
+            guard case .check(let check, let application) = subject,
+                cluster.applications[application].map(monitoring.isWell) == true,
+                isNews(subject, afterMovesOf: application)
+            else { continue }
+            raiseOnce(
+                .check(.down),
+                about: subject,
+                "\(application): the check \(check) is down in the active region",
+                details: agents
+            )
+        }
+        for incident in cluster.openIncidents
+        where idle[incident.subject] == nil && backups[incident.subject] == nil && !stopped.contains(incident.subject) {
+            guard case .check(let check, let application) = incident.subject,
+                !isWarning(check, of: application),
+                isKnown(check, of: application), !hasUncountedFailure(check, of: application, at: now.instant)
+            else { continue }
+            settle(incident.subject, "the check has recovered, or is no longer needed")
+        }
+    }
+
+    /// Whether no one was paged about it yet, and it has outlasted the last move: a move stops and starts what checks look at, and some
+    /// have failed for as long as the region was a standby.
+    private mutating func isNews(_ subject: IncidentSubject, afterMovesOf application: ApplicationID) -> Bool {
+        guard cluster.openIncident(about: subject) == nil else { return false }
+        guard let move = cluster.applications[application].flatMap(cluster.presentMove)?.state else { return true }
+        if let end = move.endedAt, now.wall - end >= Self.longestUntold { return true }
+        lookAgain()
+        return false
+    }
+
+    /// The loss grows from then on, and may take long to exceed the objective.
+    ///
+    /// - Returns: the checks that see a standby stopped, for however short a time.
+    private mutating func pageAboutStoppedStandbys() -> Set<IncidentSubject> {
+        let applications = monitoring.agents.all(where: \.isTroubled).flatMap(\.stoppedSince.keys).map(\.application)
+        var subjects: Set<IncidentSubject> = []
+        for state in Set(applications).sorted().compactMap({ cluster.applications[$0] }) {
+            let (application, active) = (state.plan.application, state.assignment.region)
+            let stops = monitoring.stoppedStandbys(of: state, at: now.instant)
+            subjects.formUnion(stops.map { .check($0.check, application) })
+            // A standby gets nothing from a region that is lost or left, and needs a moment to find the new one.
+            guard monitoring.isWell(state), state.openProposal == nil else { continue }
+            let sinceMove = cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 }
+            for stop in stops where cluster.openIncident(about: .region(stop.region, application)) == nil {
+                guard min(now.instant - stop.since, sinceMove ?? Self.longestUntoldStop) >= Self.longestUntoldStop
+                else {
+                    lookAgain()
+                    continue
+                }
+                let title = "\(application): \(stop.region) gets no writes from \(active)"
+                raiseOnce(
+                    .replicationStopped(stop.region, source: active),
+                    about: .check(stop.check, application),
+                    title,
+                    details: [stop.cause]
+                )
+            }
+        }
+        return subjects
+    }
+
+    /// With a new plan, or a new leader, the state of a check is unknown until all agents have reported it.
+    private func isKnown(_ check: CheckID, of application: ApplicationID) -> Bool {
+        guard let plan = cluster.applications[application]?.plan, let definition = plan.check(check) else {
+            return true
+        }
+        let reports = monitoring.agents(of: plan).filter {
+            $0.isExpected(at: now.instant) && !monitoring.isForOthers(definition, of: application, than: $0)
+        }.flatMap { $0.report?.checks ?? [] }.filter { $0.check == check && $0.application == application }
+        return context.hasHeardEverybody(plan.detection) && !reports.isEmpty
+            && reports.allSatisfy { $0.status != .unknown }
+    }
+}
+
+extension [IncidentSubject: [String]] {
+    fileprivate var inOrder: [(key: IncidentSubject, value: [String])] {
+        sorted { $0.key.deduplicationKey < $1.key.deduplicationKey }
+    }
+}
+
+extension Alerting {
+    /// The failing checks of backups, with the summary of each agent.
+    fileprivate func failingBackups(at now: Instant) -> [IncidentSubject: [String]] {
+        var failing: [IncidentSubject: [String]] = [:]
+        for (application, state) in cluster.applications {
+            let checks = Set(state.plan.checks.filter(\.isAboutBackups).map(\.id))
+            guard !checks.isEmpty else { continue }
+            for agent in monitoring.agents(of: state.plan) where agent.isExpected(at: now) {
+                for report in agent.reports(on: application, subject: agent.region)
+                where report.status == .down && checks.contains(report.check) {
+                    failing[.check(report.check, application), default: []].append(
+                        "\(agent.region), agent \(agent.id): \(report.latest.summary)"
+                    )
+                }
+            }
+        }
+        return failing
+    }
+
+    func hasFailingBackups(_ application: ApplicationID, at now: Instant) -> Bool {
+        failingBackups(at: now).keys.contains { $0.application == application }
+    }
+
+    /// Whether people are paged anyway: backups grow old during a region's trouble, and if nothing else has the data, the possible
+    /// loss is paged instead.
+    fileprivate func isToldOtherwise(_ check: CheckID, of application: ApplicationID) -> Bool {
+        guard let state = cluster.applications[application] else { return true }
+        // The exposure's incident stays open while backups fail; once the loss is small again, it no longer covers them.
+        let isToldAsExposure =
+            state.plan.check(check)?.measures != nil && cluster.openIncident(about: .exposure(application)) != nil
+            && !lossWatch.clearlyWithinObjective.contains(application)
+        return !monitoring.isWell(state) || isToldAsExposure
+    }
+
+    /// Checks that have warned for long.
+    fileprivate func lastingWarnings(at now: Instant) -> [IncidentSubject: [String]] {
+        lasting({ $0.warnedSince }, for: Self.longestUntoldWarning, at: now) { _, _, _ in true }
+    }
+
+    fileprivate func isWarning(_ check: CheckID, of application: ApplicationID) -> Bool {
+        monitoring.agents.all(where: \.isTroubled).contains { agent in
+            agent.warnedSince.keys.contains { $0.check == check && $0.application == application }
+        }
+    }
+
+    /// Checks that could not be run for long. One that another agent of the region can run does not count.
+    fileprivate func idleChecks(at now: Instant) -> [IncidentSubject: [String]] {
+        lasting({ $0.notRunSince }, at: now) { agent, state, check in
+            !monitoring.isForOthers(check, of: state.plan.application, than: agent)
+        }
+    }
+
+    /// Checks of active regions that have been down for long and make no verdict.
+    fileprivate func uncountedFailures(at now: Instant) -> [IncidentSubject: [String]] {
+        lasting({ $0.downSince }, at: now) { agent, state, check in
+            state.assignment.region == agent.region && !check.isCritical && !check.isAboutBackups
+                && agent.isHeard(within: state.plan.detection.silenceAfter, at: now)
+        }
+    }
+
+    /// Whether a check that makes no verdict is down where the application is active, for however short a time: its incident stays open.
+    fileprivate func hasUncountedFailure(_ check: CheckID, of application: ApplicationID, at now: Instant) -> Bool {
+        guard let state = cluster.applications[application], state.plan.check(check)?.isCritical == false else {
+            return false
+        }
+        return monitoring.agents.all(in: [state.assignment.region]).contains { agent in
+            agent.isExpected(at: now)
+                && agent.reports(on: application, subject: agent.region).contains {
+                    $0.check == check && $0.status == .down
+                }
+        }
+    }
+
+    /// Checks that have been in one kind of trouble for long, with the summary of each agent.
+    private func lasting(
+        _ trouble: (AgentView) -> [AgentView.SeenCheck: Instant],
+        for patience: Duration = longestUntold,
+        at now: Instant,
+        where counts: (AgentView, ApplicationState, CheckDefinition) -> Bool
+    ) -> [IncidentSubject: [String]] {
+        var found: [IncidentSubject: [String]] = [:]
+        for agent in monitoring.agents.all(where: \.isTroubled)
+        where !trouble(agent).isEmpty && agent.isExpected(at: now) {
+            for report in agent.report?.checks ?? [] {
+                guard let since = trouble(agent)[AgentView.SeenCheck(report)],
+                    since + patience <= now,
+                    let state = cluster.applications[report.application], let check = state.plan.check(report.check),
+                    counts(agent, state, check)
+                else { continue }
+                let words = "agent \(agent.id): \(report.latest.summary)"
+                found[.check(report.check, report.application), default: []].append(words)
+            }
+        }
+        return found
+    }
+
+    /// When people are told about checks that stay as they are.
+    var checkDues: [Instant] {
+        monitoring.agents.all(where: \.isTroubled).flatMap { agent in
+            agent.downSince.values.map { $0 + Self.longestUntold }
+                + agent.warnedSince.values.map { $0 + Self.longestUntoldWarning }
+        }
+    }
+
+    /// Short trouble causes no page; a host that has just started, or is busy, runs all its checks well before.
+    private static let longestUntold = Duration.seconds(60)
+    /// A server that was restarted has its standbys again by then.
+    private static let longestUntoldStop = Duration.seconds(30)
+    /// Warnings are not urgent.
+    private static let longestUntoldWarning = Duration.seconds(600)
+}

@@ -1,0 +1,231 @@
+import Domain
+import OperatorAPI
+
+/// What people were told about the controllers themselves.
+struct ControllerPages: Sendable {
+    /// Those that are sent without the store.
+    fileprivate(set) var notifications = NotificationQueue()
+    /// Since when too few controllers publish verdicts; `nil` while a majority does.
+    fileprivate var judgingNothingSince: Instant?
+    /// The leader that cannot use these channels: this controller has reported that there.
+    fileprivate var spokenFor: (leader: ControllerID, channels: [Channel])?
+    /// The last known problems of each controller, as the leader knows them.
+    fileprivate var known: [ControllerID: Set<String>] = [:]
+
+    mutating func stopLeading() { (judgingNothingSince, known) = (nil, [:]) }
+}
+
+// When nothing can be decided (safety contract, 3.5), every controller that sees it pages, by channels that need
+// neither store nor leader. All use the same key, so that people hear of one trouble. The next leader writes it into
+// the journal.
+extension Alerting {
+    mutating func sendWithoutQuorum() {
+        guard monitoring.watchesQuorum else { return }
+        for pending in controllers.notifications.takeDue(at: now.instant) { emitNow(.notifyWithoutQuorum(pending)) }
+    }
+
+    mutating func pageWithoutQuorum(_ reason: String) {
+        notifyWithoutQuorum(
+            .page,
+            Self.quorumKey,
+            Self.quorumTitle,
+            ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.patience.text)"] + lostRegions
+                + monitoring.storeMembers(at: now).faults.map(\.words)
+                + [
+                    "until this is fixed, nothing moves, automatically or by order; leases are renewed where agents reach a majority of the controllers"
+                ]
+                + IncidentSubject.quorum.lastLines(of: nil),
+            to: channels(for: nil)
+        )
+    }
+
+    /// No leader journals these verdicts, so no other page names them. They are this controller's own.
+    private var lostRegions: [String] {
+        let lost = cluster.applicationsByPriority.compactMap {
+            application -> (line: String, application: ApplicationID)? in
+            guard let region = cluster.applications[application]?.assignment.region,
+                !monitoring.isBlind(at: now.instant),
+                let verdict = monitoring.standingVerdict(on: region, of: application), verdict != .healthy
+            else { return nil }
+            return ("the active region \(region) is \(verdict.rawValue)", application)
+        }
+        return lost.map(\.line).unique.map { line in
+            "\(line), and \(lost.filter { $0.line == line }.map(\.application).names) cannot fail over"
+        }
+    }
+
+    mutating func noteQuorumIsBack(after trouble: UndecidedView) {
+        let reason = "\(snapshot.leader?.rawValue ?? "a controller") leads, and the store answers"
+        notifyWithoutQuorum(
+            .resolved,
+            Self.quorumKey,
+            "resolved: \(Self.quorumTitle)",
+            [reason],
+            to: channels(for: nil)
+        )
+        guard isLeader else { return }
+        let incident = cluster.nextIncident
+        let text = "\(trouble.reason), from \(trouble.since) to \(now.wall); people were paged without the store"
+        record(.incident(.opened(incident, about: .quorum, Self.quorumTitle)))
+        record(.incident(.noted(incident, [text])))
+        record(.incident(.resolved(id: incident, by: nil, reason: reason)))
+    }
+
+    private static var quorumTitle: String { "no decisions possible" }
+    private static var quorumKey: String { IncidentSubject.quorum.deduplicationKey }
+
+    /// Sends a message that every controller may send. It replaces undelivered messages about the same subject on these channels.
+    private mutating func notifyWithoutQuorum(
+        _ severity: Notification.Severity,
+        _ key: String,
+        _ title: String,
+        _ details: [String],
+        to channels: [Channel]
+    ) {
+        let notification = Notification(
+            deduplicationKey: key,
+            severity: severity,
+            application: nil,
+            incident: nil,
+            title: title,
+            details: details,
+            at: now.wall
+        )
+        for channel in channels {
+            controllers.notifications.forget(key, on: channel)
+            controllers.notifications.add(
+                PendingNotification(notification: notification, channel: channel),
+                due: now.instant
+            )
+        }
+    }
+
+    /// An undelivered message is repeated while it is still true.
+    mutating func finishWithoutQuorum(_ pending: PendingNotification, failure: DeliveryFailure?) {
+        let notification = pending.notification
+        guard isStillSo(pending) else {
+            let mayHaveArrived = failure?.mayHaveArrived ?? true
+            guard notification.severity == .page, mayHaveArrived else { return }
+            // Its end may have overtaken it.
+            let title = "resolved: \(notification.title)"
+            return notifyWithoutQuorum(.resolved, notification.deduplicationKey, title, [], to: [pending.channel])
+        }
+        guard let failure else { return }
+        var again = pending
+        again.attempt += 1
+        again.mayHaveArrived = pending.mayHaveArrived || failure.mayHaveArrived
+        guard !again.isProbablyKnown, channels(for: nil).contains(pending.channel) else { return }
+        let wait = NotificationQueue.retry.wait(afterFailures: pending.attempt)
+        controllers.notifications.add(again, due: now.instant + wait)
+    }
+
+    private func isStillSo(_ pending: PendingNotification) -> Bool {
+        let isTrouble =
+            pending.notification.deduplicationKey == Self.quorumKey
+            ? monitoring.quorumWatch.trouble != nil
+            : controllers.spokenFor?.channels.contains(pending.channel) ?? false
+        return (pending.notification.severity == .page) == isTrouble
+    }
+}
+
+// What a controller lacks for a failover: each publishes that, and the leader tells people.
+extension Alerting {
+    /// Pages when a controller lacks more than it did before.
+    mutating func pageAboutReadiness() {
+        let everyone = snapshot.controllerSet.everyone
+        for controller in everyone {
+            guard let publication = snapshot.publications[controller] else { continue }
+            let (shortfalls, defects) = (publication.shortfalls ?? [], publication.health?.defects ?? [])
+            // It has not tried everything yet.
+            guard publication.shortfalls != nil || !defects.isEmpty else { continue }
+            let subject = IncidentSubject.controller(controller)
+            let names = shortfalls.map(\.name) + defects.map(\.part)
+            let known = controllers.known[controller]
+            controllers.known[controller] = Set(names)
+            if names.isEmpty {
+                settle(subject, "it is ready for a failover again")
+            } else if !names.allSatisfy({
+                known?.contains($0) ?? cluster.hasReported(.controllerLacks($0), about: subject)
+            }) {
+                raise(
+                    subject,
+                    Self.title(of: controller),
+                    details: shortfalls.map(\.words) + defects.map(\.words),
+                    facts: names.map { .controllerLacks($0) }
+                )
+            }
+        }
+        for incident in cluster.openIncidents {
+            guard case .controller(let controller) = incident.subject, !everyone.contains(controller) else {
+                continue
+            }
+            settle(incident.subject, "it is no longer a controller")
+        }
+    }
+
+    private static func title(of controller: ControllerID) -> String {
+        "controller \(controller) is not ready for a failover"
+    }
+
+    /// If the leader cannot use a channel, any controller that can use it reports that there.
+    mutating func speakForLeader() {
+        guard !isLeader, let leader = snapshot.leader, leader != settings.id else {
+            return controllers.spokenFor = nil
+        }
+        guard let own = monitoring.needs.shortfalls, let lacked = snapshot.publications[leader]?.shortfalls else {
+            return
+        }
+        let muted = lacked.filter { shortfall in !own.contains { $0.name == shortfall.name } }
+        let channels = muted.compactMap { shortfall in
+            let plan = cluster.applications[shortfall.application]?.plan
+            return plan?.communications.staffChannels.first { $0.id == shortfall.channel }
+        }.reduce(into: [Channel]()) { if !$0.contains($1) { $0.append($1) } }
+        // The incidents of this leader contain what was sent for another one.
+        let before = controllers.spokenFor.flatMap { $0.leader == leader ? $0.channels : nil } ?? []
+        guard before != channels else { return }
+        controllers.spokenFor = (leader, channels)
+        let (title, key) = (Self.title(of: leader), IncidentSubject.controller(leader).deduplicationKey)
+        let news = channels.filter { !before.contains($0) }
+        let warning = "it is the leader, so other messages may not get through there either"
+        let details = muted.map(\.words) + [warning] + IncidentSubject.controller(leader).lastLines(of: nil)
+        notifyWithoutQuorum(.page, key, title, details, to: news)
+        let old = before.filter { !channels.contains($0) }
+        notifyWithoutQuorum(.resolved, key, "resolved: \(title)", ["\(leader) can send messages there again"], to: old)
+    }
+}
+
+// Blindness: a controller that hears too little publishes no verdict, so that nothing happens automatically
+// (safety contract, 3.3). The loss of every other region looks the same, so people are told (safety contract, 3.5;
+// failure F5).
+extension Alerting {
+    mutating func pageAboutBlindness() {
+        let set = snapshot.controllerSet
+        let blind = set.everyone.filter { snapshot.opinions(of: $0)?.isEmpty != false }
+        guard !cluster.applications.isEmpty, !set.isMajority(where: { !blind.contains($0) }) else {
+            controllers.judgingNothingSince = nil
+            return settle(.verdicts, "a majority of the controllers gives verdicts again")
+        }
+        let since = controllers.judgingNothingSince ?? now.instant
+        controllers.judgingNothingSince = since
+        guard now.instant - since >= longestDetection, cluster.openIncident(about: .verdicts) == nil
+        else { return }
+        raise(
+            .verdicts,
+            "no verdicts: the controllers hear too few agents",
+            details: [
+                "\(set.everyone.count - blind.count) of \(set.everyone.count) controllers hear agents outside their own region; "
+                    + "\(set.majority) are needed",
+                "blind: \(blind.map(\.rawValue).joined(separator: ", ")); the cause is probably their own uplink, resolver or clock, "
+                    + "so no region counts as failed",
+                "no automatic failover until then",
+            ]
+        )
+    }
+
+    /// In this time every plan's verdicts take effect.
+    private var longestDetection: Duration {
+        cluster.applications.values.map { $0.plan.detection.silenceAfter + $0.plan.detection.confirm }.max() ?? .zero
+    }
+
+    var blindnessDueAt: Instant? { controllers.judgingNothingSince.map { $0 + longestDetection } }
+}

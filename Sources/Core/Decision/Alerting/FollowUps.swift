@@ -1,0 +1,168 @@
+import Domain
+import OperatorAPI
+
+// What people have promised, and the reviews of plans: they are reminded until it is done, and no one is woken.
+extension Alerting {
+    mutating func remindOfFollowUps() {
+        for reminder in reminders where reminder.due <= now.wall {
+            record(.followUp(.reminded(reminder.followUp)))
+            let notification = Notification(
+                deduplicationKey: reminder.key,
+                severity: .note,
+                application: reminder.application,
+                incident: reminder.incident,
+                title: reminder.title,
+                details: [reminder.news, reminder.remedy].compactMap { $0 },
+                at: now.wall
+            )
+            for channel in channels(for: reminder.application) {
+                emit(.notify(PendingNotification(notification: notification, channel: channel)))
+            }
+        }
+    }
+
+    /// Notes the post-mortem of the incident that a recovery was for, if the plan asks for one.
+    ///
+    /// - Returns: the summary for the team; nothing where it has had one.
+    mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
+        guard let delay = cluster.applications[recovery.application]?.plan.communications.postMortem,
+            recovery.drill == nil,
+            let incident = recovery.incident.flatMap({ cluster.incidents[$0] }), context.refusalOfNewRecords == nil
+        else { return [] }
+        let text = "hold the post-mortem of \(incident.id)"
+        guard !cluster.actions.values.contains(where: { $0.action.text == text }) else { return [] }
+        let action = PromisedAction(
+            id: cluster.nextAction,
+            text: text,
+            owner: (incident.commander ?? incident.acknowledgedBy)?.rawValue ?? "the team",
+            due: now.wall + delay,
+            application: recovery.application,
+            incident: incident.id
+        )
+        record(.followUp(.promised(action, by: "holdfast")))
+        return [
+            "summary of \(incident.id): \(incident.headline), from \(incident.openedAt.text) on; \(recovery.scenario) had ended after \((now.wall - incident.openedAt).brief.text)",
+            "its report: holdfast report \(incident.id)",
+            "the post-mortem is due by \(action.due.text) (\(action.id)); to invite people: holdfast report \(incident.id) --invitation",
+        ]
+    }
+
+    /// Something that people are told of when it is due, and then every week.
+    struct Reminder {
+        var followUp: FollowUp
+        var due: Timestamp
+        var application: ApplicationID?
+        var incident: IncidentID?
+        var title: String
+        /// What has led to it.
+        var news: String?
+        var remedy: String
+
+        var key: String {
+            switch followUp {
+            case .action(let id): "holdfast/action/\(id)"
+            case .review(let application): "holdfast/\(application)/review"
+            }
+        }
+    }
+
+    var reminders: [Reminder] {
+        let actions = cluster.actions.values.filter { $0.action.doneBy == nil }.map { state in
+            Reminder(
+                followUp: .action(state.action.id),
+                due: Self.next(after: state.remindedAt, from: state.action.due),
+                application: state.action.application,
+                incident: state.action.incident,
+                title: "action \(state.action.id) of \(state.action.owner) is due: \(state.action.text)",
+                remedy: "when it is done: holdfast actions done \(state.action.id)"
+            )
+        }
+        let reviews = cluster.applications.values.compactMap { state -> Reminder? in
+            guard let interval = state.plan.reviews, let review = state.review else { return nil }
+            let application = state.plan.application
+            return Reminder(
+                followUp: .review(application),
+                due: Self.next(after: review.remindedAt, from: review.due(every: interval)),
+                application: application,
+                title: "the plan of \(application) is to be reviewed",
+                news: review.news,
+                remedy: "when that is done: holdfast plan review \(application) --reason …"
+            )
+        }
+        return actions.sorted { $0.key < $1.key } + reviews
+    }
+
+    private static func next(after reminder: Timestamp?, from due: Timestamp) -> Timestamp {
+        max(due, reminder.map { $0 + .seconds(7 * 86_400) } ?? due)
+    }
+
+    func followUps(includeDone: Bool) -> FollowUpsView {
+        let actions = cluster.actions.values.filter { includeDone || $0.action.doneBy == nil }
+            .sorted { ($0.action.due, $0.action.id) < ($1.action.due, $1.action.id) }
+        return FollowUpsView(
+            actions: actions.map(\.action),
+            reviews: cluster.applications.values.map { state in
+                FollowUpsView.Review(
+                    application: state.plan.application,
+                    version: state.planVersion,
+                    reviewedVersion: state.review?.version,
+                    reviewedBy: state.review?.by,
+                    reviewedAt: state.review?.version == nil ? nil : state.review?.since,
+                    due: state.plan.reviews.flatMap { state.review?.due(every: $0) },
+                    changes: state.review?.changes ?? []
+                )
+            }
+        )
+    }
+}
+
+// What agents have on their hosts is recorded when it changes, so that every later leader can compare.
+extension Alerting {
+    /// Looks now and then: a host that is set up has told all by then.
+    mutating func watchInfrastructure() {
+        guard now.instant >= infrastructureDueAt else { return }
+        infrastructureSeenAt = now.instant
+        let (found, silent) = equipment
+        for (application, state) in cluster.applications where state.plan.reviews != nil {
+            let told = found[application, default: []].sorted()
+            guard told != state.equipment, state.plan.regions.allSatisfy({ !silent.contains($0.id) }) else { continue }
+            record(.followUp(.equipped(application: application, with: told)))
+        }
+    }
+
+    /// The equipment of hosts that serve one application only: of others it is not certain whose it is. And the regions with an agent
+    /// that this controller has not heard yet.
+    private var equipment: (found: [ApplicationID: Set<String>], silent: Set<RegionID>) {
+        let everyone = Set(cluster.applications.keys)
+        var found: [ApplicationID: Set<String>] = [:]
+        var silent: Set<RegionID> = []
+        for agent in monitoring.agents.values where agent.isDrained || agent.isExpected(at: now.instant) {
+            guard let hello = agent.hello else {
+                if !agent.isDrained { silent.insert(agent.region) }
+                continue
+            }
+            let guarded = Set(hello.fences.map(\.application))
+            let served = guarded.isEmpty ? everyone : guarded
+            guard served.count == 1, let application = served.first else { continue }
+            found[application, default: []].formUnion(hello.equipment.map { "\($0) in \(agent.region)" })
+        }
+        return (found, silent)
+    }
+
+    /// The first look is late, because older versions cannot read its record: by then an upgrade of all controllers is done.
+    var infrastructureDueAt: Instant {
+        infrastructureSeenAt.map { $0 + .seconds(600) } ?? (context.leadsSince ?? context.startedAt) + .seconds(3600)
+    }
+}
+
+extension AgentHello {
+    fileprivate var equipment: [String] {
+        [AgentNoun.database, .backup, .parameter, .service].flatMap { noun in
+            noun.names(in: hooks).map { "\(noun.rawValue) \($0)" }
+        }
+    }
+}
+
+extension ClusterState {
+    var nextAction: ActionID { ActionID("A-\(actions.count + 1)") }
+}

@@ -1,0 +1,283 @@
+import Domain
+
+/// What people have to see to on hosts before a failover needs it: certificates, and what agents say that runs out.
+struct HostWatch: Sendable {
+    /// Agents that are missing because no controller accepts their certificates.
+    fileprivate(set) var refused: [AgentID: CertificateFault] = [:]
+    /// When certificates end that were shown since people were last told.
+    fileprivate var endings: [PeerIdentity: Timestamp] = [:]
+    fileprivate var endingsDueAt: Instant?
+    /// The same for agents and controllers, with when each was last shown: a renewed one is not shown again.
+    fileprivate var expiring: [PeerIdentity: (end: Timestamp, shownAt: Instant)] = [:]
+    /// The open troubles that this leader knows people to have heard of.
+    fileprivate var told: [IncidentSubject: [String: Told]] = [:]
+    /// When shortages were over, for as long as one that comes back counts as the same.
+    fileprivate var ended: [String: Instant] = [:]
+
+    fileprivate struct Told {
+        var lastSeen: Instant
+        /// How long it has to stay away to be over.
+        var patience: Duration
+
+        var end: Instant { lastSeen + patience }
+    }
+
+    mutating func stopLeading() { (told, ended, endingsDueAt) = ([:], [:], nil) }
+
+    /// Who has made room sees the page end. An agent that is restarted has looked again by then.
+    private static let patience = Duration.seconds(10)
+    /// What is busy may be short every few minutes: once it has come back, that is one trouble, and one page.
+    private static let patienceAfterRelapse = Duration.seconds(1800)
+
+    /// A week leaves time for a weekend, and for the renewal on every host.
+    fileprivate static let lastWarning = Duration.seconds(7 * 86_400)
+    /// A connection shows its certificate every ten minutes.
+    fileprivate static let renewedAfter = Duration.seconds(720)
+
+    fileprivate var shortagesOverAt: Instant? { told[.shortages]?.values.map(\.end).min() }
+
+    /// Notes which troubles are there now.
+    fileprivate mutating func note(_ names: Set<String>, about subject: IncidentSubject, at now: Instant) {
+        var open = told[subject] ?? [:]
+        ended = ended.filter { now - $0.value < Self.patienceAfterRelapse }
+        for name in names {
+            let first = subject != .shortages ? .zero : ended[name] == nil ? Self.patience : Self.patienceAfterRelapse
+            open[name] = Told(lastSeen: now, patience: open[name]?.patience ?? first)
+        }
+        for (name, trouble) in open where trouble.end <= now && !names.contains(name) {
+            open[name] = nil
+            if trouble.patience == Self.patience { ended[name] = now }
+        }
+        told[subject] = open
+    }
+}
+
+/// One of them.
+private struct HostFault: Hashable {
+    /// Always the same words for the same trouble.
+    var name: String
+    /// What has become of it, in a title.
+    var state: String
+    var region: RegionID
+    /// What it is now, and what to do.
+    var words: String
+}
+
+extension Alerting {
+    mutating func note(_ trouble: CertificateFault, of peer: PeerIdentity) {
+        switch (trouble, peer) {
+        case (.endsSoon(let end), .operator): hostWatch.endings[peer] = end
+        case (.endsSoon(let end), _): (hostWatch.endings[peer], hostWatch.expiring[peer]) = (end, (end, now.instant))
+        case (_, .agent(let region, let id)):
+            // Whoever shows a refused certificate has not proven its key. So it explains only why a known agent is missing.
+            guard let agent = monitoring.agents[id], agent.region == region, !agent.isConnected else { return }
+            hostWatch.refused[id] = trouble
+        // Their own programs say it.
+        case (_, .operator), (_, .controller): return
+        }
+    }
+
+    /// Pages once for each trouble, and ends the incident when none is left.
+    mutating func pageAboutHosts() {
+        forgetThoseLetIn()
+        tell(refusals + expiringCertificates, about: .certificates)
+        tell(shortages, about: .shortages)
+        mentionEndings()
+    }
+
+    private mutating func forgetThoseLetIn() {
+        guard !hostWatch.refused.isEmpty else { return }
+        hostWatch.refused = hostWatch.refused.filter { id, _ in
+            monitoring.agents[id].map { !$0.isConnected && !$0.isDrained } ?? false
+        }
+    }
+
+    private mutating func tell(_ found: [HostFault], about subject: IncidentSubject) {
+        let known = hostWatch.told[subject] ?? [:]
+        let isNewLeader = context.leadsSince.map { now.instant < $0 + Self.timeToHearAll } ?? false
+        let news = found.filter { trouble in
+            guard known[trouble.name] == nil else { return false }
+            // A new leader knows it from the incident, also where the agent comes back a moment later.
+            guard isNewLeader, hostWatch.ended[trouble.name] == nil else { return true }
+            return !cluster.hasReported(.hostFault(trouble.name), about: subject)
+        }
+        hostWatch.note(Set(found.map(\.name)), about: subject, at: now.instant)
+        if let first = news.first {
+            let regions = Set(news.map(\.region.rawValue)).sorted().joined(separator: ", ")
+            let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
+            return raise(
+                subject,
+                "\(regions): \(first.name) \(first.state)\(more)",
+                details: news.map(\.words),
+                facts: news.map { .hostFault($0.name) }
+            )
+        }
+        guard hostWatch.told[subject]?.isEmpty == true, cluster.openIncident(about: subject) != nil,
+            hasHeardAllHosts
+        else { return }
+        settle(subject, "nothing of it is left")
+    }
+
+    /// A new leader waits for those that are missing.
+    private var hasHeardAllHosts: Bool {
+        guard let since = context.leadsSince else { return false }
+        return since + Self.timeToHearAll <= now.instant
+            || cluster.agents.allSatisfy { id, agent in agent.isDrained || monitoring.agents[id]?.hello != nil }
+    }
+
+    /// Agents come back within seconds, and the refused ones are told of each minute.
+    fileprivate static var timeToHearAll: Duration { .seconds(90) }
+
+    // MARK: Certificates that end
+
+    /// A note a month before, for all that were made together.
+    private mutating func mentionEndings() {
+        guard !hostWatch.endings.isEmpty else { return }
+        guard let due = hostWatch.endingsDueAt else {
+            return hostWatch.endingsDueAt = now.instant + Self.timeToHearAll
+        }
+        guard due <= now.instant else { return }
+        let endings = hostWatch.endings.sorted { ($0.value, $0.key.words) < ($1.value, $1.key.words) }
+        (hostWatch.endings, hostWatch.endingsDueAt) = ([:], nil)
+        let fact = { (peer: PeerIdentity, end: Timestamp) in
+            IncidentFact.certificateExpires(holder: peer.words, at: end)
+        }
+        let unreported = endings.filter { !cluster.hasEverReported(fact($0.key, $0.value), about: .certificates) }
+        let news = unreported.map { peer, end in "the certificate of \(peer.words) ends at \(end): \(peer.renewal)" }
+        guard !news.isEmpty, let first = endings.first?.value else { return }
+        let title =
+            news.count == 1 ? "a certificate ends at \(first)" : "\(news.count) certificates end, the first at \(first)"
+        let id = cluster.nextIncident
+        record(.incident(.opened(id, about: .certificates, title)))
+        record(.incident(.noted(id, news, facts: unreported.map { fact($0.key, $0.value) })))
+        record(.incident(.resolved(id: id, by: nil, reason: "there is time to renew them")))
+        notify(.note, .certificates, id, title, news, to: channels(for: nil))
+    }
+
+    /// Those that end within a week: they are paged about until they are renewed.
+    fileprivate var expiringCertificates: [HostFault] {
+        hostWatch.expiring.compactMap { peer, shown in
+            guard now.instant < shown.shownAt + HostWatch.renewedAfter, shown.end > now.wall,
+                shown.end - now.wall < HostWatch.lastWarning, let region = region(of: peer)
+            else { return nil }
+            let name = "the expiring certificate of \(peer.words)"
+            return HostFault(
+                name: name,
+                state: "ends at \(shown.end.text)",
+                region: region,
+                words: "\(name) ends at \(shown.end): \(peer.renewal)"
+            )
+        }.sorted { $0.name < $1.name }
+    }
+
+    private func region(of peer: PeerIdentity) -> RegionID? {
+        switch peer {
+        case .agent(let region, _): region
+        case .controller(let id): snapshot.places[id]?.region
+        case .operator: nil
+        }
+    }
+
+    /// When the leader looks at them again, even if nothing happens.
+    var hostDues: [Instant] {
+        [
+            hostWatch.endingsDueAt, hostWatch.shortagesOverAt,
+            context.leadsSince.map { $0 + Self.timeToHearAll },
+            hostWatch.expiring.values.map { $0.shownAt + HostWatch.renewedAfter }.filter { $0 > now.instant }.min(),
+        ].compactMap { $0 }
+    }
+
+    fileprivate var refusals: [HostFault] {
+        hostWatch.refused.sorted { $0.key < $1.key }.compactMap { id, trouble in
+            guard let region = monitoring.agents[id]?.region else { return nil }
+            let peer = PeerIdentity.agent(region: region, id: id)
+            return HostFault(
+                name: "the certificate of \(peer.words)",
+                state: trouble.hasExpired ? "has expired" : "is refused",
+                region: region,
+                words:
+                    "the certificate of \(peer.words) \(trouble.words(of: peer)); its fences are closed when its leases have ended"
+            )
+        }
+    }
+
+    fileprivate var shortages: [HostFault] {
+        shortages(of: monitoring.agents.all { $0.hello?.shortages.isEmpty == false })
+    }
+
+    private func shortages(of agents: [AgentView]) -> [HostFault] {
+        agents.filter { !$0.isDrained }.flatMap { agent in
+            (agent.hello?.shortages ?? []).map { shortage in
+                let name = "\(shortage.subject) on the host of agent \(agent.id)"
+                return HostFault(
+                    name: name,
+                    state: "runs out",
+                    region: agent.region,
+                    words: "\(name): \(shortage.text)"
+                )
+            }
+        }
+    }
+
+    /// Whether the last that was heard of the agent is out of date, because no controller lets it in.
+    func isRefused(_ agent: AgentID) -> Bool { hostWatch.refused[agent] != nil }
+
+    /// The command that makes a new certificate for the first agent of the region that needs one to be let in.
+    func firstRenewal(in region: RegionID) -> String? {
+        hostWatch.refused.filter { monitoring.agents[$0.key]?.region == region && !$0.value.isEarly }.keys.min()
+            .map { PeerIdentity.agent(region: region, id: $0).renewingCommand }
+    }
+
+    /// What could spoil a failover of the application if nobody sees to it.
+    func troubleOfHosts(of state: ApplicationState) -> [String] {
+        let regions = state.plan.regions.map(\.id)
+        let members = monitoring.storeMembers(at: now).faults.map(\.words)
+        let store = cluster.openIncident(about: .store).map { "\($0.headline): holdfast incidents show \($0.id)" }
+        let troubles =
+            refusals.filter { regions.contains($0.region) } + shortages(of: monitoring.agents(of: state.plan))
+        return (members.isEmpty ? [store].compactMap { $0 } : members) + troubles.map(\.words)
+    }
+}
+
+extension CertificateFault {
+    fileprivate var hasExpired: Bool { if case .expired = self { true } else { false } }
+    fileprivate var isEarly: Bool { if case .notValidBefore = self { true } else { false } }
+
+    fileprivate func words(of peer: PeerIdentity) -> String {
+        switch self {
+        case .endsSoon(let end): "ends at \(end): \(peer.renewal)"
+        case .expired(let end): "expired at \(end): \(peer.renewal)"
+        case .notValidBefore(let begin):
+            "is not valid before \(begin): set the clocks of its host and of the controllers right"
+        case .revoked: "is revoked: \(peer.renewal)"
+        case .foreign: "is of another authority: \(peer.renewal)"
+        }
+    }
+}
+
+extension PeerIdentity {
+    fileprivate var words: String {
+        switch self {
+        case .agent(_, let id): "agent \(id)"
+        case .controller(let id): "controller \(id)"
+        case .operator(let name, _): "operator \(name)"
+        }
+    }
+
+    fileprivate var renewingCommand: String {
+        switch self {
+        case .agent(let region, let id): "holdfast pki issue agent \(region) \(id) --renew"
+        case .controller, .operator: "holdfast pki issue \(words) --renew"
+        }
+    }
+
+    /// How to get a new certificate.
+    fileprivate var renewal: String {
+        let rest = ", copy both files to its host, and run there: systemctl reload"
+        return switch self {
+        case .agent: "\(renewingCommand)\(rest) holdfast-agent"
+        case .controller: "\(renewingCommand)\(rest) holdfast-controller"
+        case .operator: renewingCommand
+        }
+    }
+}

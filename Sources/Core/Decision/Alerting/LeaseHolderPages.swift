@@ -1,0 +1,274 @@
+import Domain
+
+/// What people were told of guardians.
+struct LeaseHolderWatch: Sendable {
+    /// Since when some guardian has been one lost grant away from its fence.
+    fileprivate(set) var thinSince: Instant?
+    /// The claims of later epochs that people have been paged about.
+    fileprivate var pagedClaims: [ApplicationID: [EpochClaim]] = [:]
+}
+
+extension Alerting {
+    /// Two hosts with one certificate throw each other out, and only one at a time is heard.
+    mutating func pageAboutDouble(of agent: AgentID) {
+        for application in (monitoring.agents[agent]?.hello?.fences ?? []).map(\.application)
+        where cluster.applications[application] != nil {
+            raiseOnce(
+                .duplicateAgent(agent),
+                about: .fence(agent, application),
+                "\(application): two hosts work as agent \(agent)",
+                details: [
+                    "both have its certificate: stop the agent on the wrong host, and give that host a certificate of its own "
+                        + "(holdfast add-host); then run holdfast incidents resolve INCIDENT --reason …"
+                ]
+            )
+        }
+    }
+
+    /// A guardian that knows a later epoch than the store shows that the store has gone back
+    /// (safety contract, 3.1 rule 8).
+    mutating func pageAboutLaterEpochs() {
+        for application in monitoring.leases.keepers.keys {
+            guard let keeper = monitoring.leases.keepers[application],
+                let region = cluster.applications[application]?.assignment.region,
+                guardians.pagedClaims[application, default: []] != keeper.guardiansAhead
+            else { continue }
+            guardians.pagedClaims[application] = keeper.guardiansAhead
+            guard !keeper.guardiansAhead.isEmpty else { continue }
+            let epoch = keeper.snapshot.assignment.epoch
+            raise(
+                about: region,
+                of: application,
+                "an agent knows a later epoch than the store; no leases are granted",
+                details: keeper.guardiansAhead.map { claim in
+                    "agent \(claim.agent) knows epoch \(claim.epoch), the store has \(epoch)"
+                } + [
+                    "if the store was set back to an older state: stop the controllers and run holdfast restore with the last backup",
+                    "if an agent is wrong: holdfast agents drain \(keeper.guardiansAhead[0].agent) --reason …",
+                ]
+            )
+        }
+    }
+}
+
+// Guardians that are lost while their region stays healthy: their fences have closed, so writes that reach their hosts are refused.
+extension Alerting {
+    /// One page covers all guardians that are lost together, as with a rack.
+    mutating func pageAboutLostGuardians() {
+        for (region, guardians) in lostGuardians(at: now.instant).sorted(by: { $0.key < $1.key }) {
+            let subject = IncidentSubject.guardians(region)
+            let known = cluster.openIncident(about: subject)
+            let news = guardians.filter { known?.saysLost($0.agent) != true }
+            guard !news.isEmpty else { continue }
+            let names = news.map(\.agent.rawValue).joined(separator: ", ")
+            raise(
+                subject,
+                "\(region): fences closed after the loss of \(names)",
+                details: news.map(\.words),
+                facts: news.map { .agentSilent($0.agent) }
+            )
+        }
+        for incident in cluster.openIncidents {
+            if case .guardians(let region) = incident.subject { review(incident, about: region) }
+        }
+    }
+
+    /// The incident ends when all agents that it names are back, however long that takes.
+    private mutating func review(_ incident: Incident, about region: RegionID) {
+        let told = monitoring.agents.all(in: region) { !$0.isDrained && incident.saysLost($0.id) }
+        let back = told.filter { $0.isHeard(within: Detection.patience, at: now.instant) }
+        if back.count == told.count || !hasActive(in: region) {
+            return settle(incident.subject, "no agent of \(region) is missing, or nothing is active there")
+        }
+        for agent in back {
+            record(.incident(.noted(incident.id, ["agent \(agent.id) is heard again"], facts: [.agentBack(agent.id)])))
+        }
+    }
+}
+
+// Leases that ended because no controller was there to renew them: customers noticed that, and people should know why.
+extension Alerting {
+    /// To be called with the first report that this process gets from an agent.
+    mutating func noteFirstReport(of id: AgentID) {
+        guard !lapses.isDecided, let agent = monitoring.agents[id] else { return }
+        for lease in agent.report?.leases ?? [] {
+            guard let state = cluster.applications[lease.application], state.assignment.region == agent.region,
+                state.assignment.epoch == lease.highestEpoch, !agent.isDrained, agent.hasSoundFence(for: state.plan)
+            else { continue }
+            if lease.fencedSince == nil {
+                lapses.held.insert(lease.application)
+            } else {
+                lapses.lapsed.insert(lease.application)
+            }
+        }
+    }
+
+    /// Once, when all agents and a leader had the time to come back. Nothing had held a lease then: all controllers had been away.
+    mutating func noteLapsedLeases() {
+        guard !lapses.isDecided, now.instant >= lapses.dueAt(after: context.startedAt) else { return }
+        lapses.isDecided = true
+        let lapsed = cluster.applicationsByPriority.filter { application in
+            guard let state = cluster.applications[application] else { return false }
+            return lapses.lapsed.contains(application) && !lapses.held.contains(application)
+                && !state.isHeld && state.openProposal == nil && state.plan.fencing != .none
+        }
+        guard isLeader, !lapsed.isEmpty else { return }
+        let id = cluster.nextIncident
+        let title = lapsed.headline("writes were refused while no controller renewed the leases")
+        let reason = "controller \(settings.id) grants leases again"
+        record(.incident(.opened(id, about: .quorum, title)))
+        record(.incident(.resolved(id: id, by: nil, reason: reason)))
+        notify(.note, .quorum, id, title, [reason], to: channels(for: lapsed))
+    }
+}
+
+/// The leases that agents held when they first reported to this process.
+struct LapseWatch: Sendable {
+    fileprivate var held: Set<ApplicationID> = []
+    fileprivate var lapsed: Set<ApplicationID> = []
+    fileprivate(set) var isDecided = false
+
+    func dueAt(after start: Instant) -> Instant { start + AgentHello.longestReturn * 3 }
+}
+
+/// An agent that has fallen silent, and what it guarded.
+private struct LostLeaseHolder {
+    var agent: AgentID
+    var applications: [ApplicationID]
+
+    var words: String {
+        """
+        agent \(agent) is silent, so its fence has closed for \(applications.map(\.rawValue).joined(separator: ", ")): start it, \
+        or holdfast agents drain \(agent) --reason …
+        """
+    }
+}
+
+extension Incident {
+    /// Whether its last entry about that agent is the loss.
+    fileprivate func saysLost(_ agent: AgentID) -> Bool {
+        facts.position(of: .agentSilent(agent)) ?? -1 > facts.position(of: .agentBack(agent)) ?? -1
+    }
+}
+
+extension Alerting {
+    /// By region, if it is still healthy: otherwise people are paged about the region.
+    fileprivate func lostGuardians(at now: Instant) -> [RegionID: [LostLeaseHolder]] {
+        let silent = monitoring.agents.all {
+            $0.pulse.isUnheard(for: Detection.patience, at: now) && $0.pulse.isExpected(at: now)
+        }
+        guard !silent.isEmpty else { return [:] }
+        let healthy = Dictionary(
+            grouping: cluster.applications.values.filter(monitoring.isWell),
+            by: \.assignment.region
+        )
+        var lost: [RegionID: [LostLeaseHolder]] = [:]
+        for agent in silent {
+            let guarded = (healthy[agent.region] ?? []).map(\.plan).filter { agent.lease(of: $0.application) != nil }
+            guard guarded.contains(where: { agent.isMissing(after: $0.detection.toleratedGuardianSilence, at: now) })
+            else {
+                continue
+            }
+            let guardian = LostLeaseHolder(agent: agent.id, applications: guarded.map(\.application))
+            lost[agent.region, default: []].append(guardian)
+        }
+        return lost
+    }
+
+    fileprivate func hasActive(in region: RegionID) -> Bool {
+        cluster.applications.values.contains { $0.assignment.region == region }
+    }
+}
+
+// Guardians that hold their leases with a bare majority: the loss of one more controller would fence their regions
+// (safety contract, 3.1 "Availability of leases").
+extension Alerting {
+    /// Only with more than one controller: with a single one, no guardian ever has a grant to spare, and plan lint says so.
+    ///
+    /// If a controller dies, the leases of all guardians lose a grant at once: one page covers all.
+    mutating func pageAboutThinLeases() {
+        guard snapshot.controllerSet.everyone.count > 1 else { return }
+        let thin = thinLeases
+        guard !thin.isEmpty else {
+            guardians.thinSince = nil
+            return settle(.leases, "every lease has a grant to spare again, or has ended")
+        }
+        let since = guardians.thinSince ?? now.instant
+        guardians.thinSince = since
+        guard now.instant - since >= Self.thinPatience, cluster.openIncident(about: .leases) == nil else {
+            return
+        }
+        let lines = thin.sorted { $0.key < $1.key }.map { Self.words(of: $0.key, guardians: $0.value) }
+        let regions = Set(thin.keys.map(\.region)).sorted().map(\.rawValue).joined(separator: ", ")
+        let missing = snapshot.controllerSet.everyone.filter { controller in
+            thin.keys.contains { !$0.granting.contains(controller) }
+        }
+        raise(
+            .leases,
+            "losing one more controller fences \(regions)",
+            details: lines + missing.flatMap(causes),
+            facts: missing.filter { !context.isThere($0) }.flatMap(storeFaults).map(\.fact)
+        )
+    }
+
+    /// Why a controller gives guardians no grants, and the fix. Its member of etcd is often lost with it.
+    private func causes(ofMissing controller: ControllerID) -> [String] {
+        let title = "controller \(snapshot.title(of: controller))"
+        guard !context.isThere(controller) else {
+            return [
+                "\(title) is online, but these agents get no grants from it: \(snapshot.connecting(to: controller))"
+            ]
+        }
+        return [
+            "\(title) is down or cut off: restart no other, and on its host run systemctl start holdfast-controller"
+        ] + storeFaults(beside: controller).map(\.words)
+    }
+
+    private func storeFaults(beside controller: ControllerID) -> [StoreMembers.Fault] {
+        monitoring.storeMembers(at: now).faults.filter {
+            $0.region != nil && $0.region == snapshot.places[controller]?.region
+        }
+    }
+
+    private static func words(of lease: ThinLease, guardians: Int) -> String {
+        let names = lease.granting.map(\.rawValue).joined(separator: ", ")
+        let who = guardians == 1 ? "1 agent holds" : "\(guardians) agents hold"
+        return "\(lease.application) in \(lease.region): \(who) grants of \(names) only, and all of them are needed"
+    }
+
+    /// A controller that died is back by then, and one that stopped by plan has left its grants.
+    private static var thinPatience: Duration { .seconds(15) }
+}
+
+/// The only grants that some guardians hold.
+private struct ThinLease: Hashable, Comparable {
+    var application: ApplicationID
+    var region: RegionID
+    var granting: [ControllerID]
+
+    static func < (left: ThinLease, right: ThinLease) -> Bool {
+        (left.application, left.region, left.granting.map(\.rawValue).joined())
+            < (right.application, right.region, right.granting.map(\.rawValue).joined())
+    }
+}
+
+extension Alerting {
+    /// Leases without a grant to spare, and how many guardians hold each.
+    fileprivate var thinLeases: [ThinLease: Int] {
+        var thin: [ThinLease: Int] = [:]
+        for agent in monitoring.agents.values where agent.isConnected && !agent.isDrained {
+            for lease in agent.report?.leases ?? [] {
+                guard lease.remaining != nil, lease.fencedSince == nil, lease.margin == 0,
+                    snapshot.applications[lease.application]?.assignment.region == agent.region
+                else { continue }
+                let key = ThinLease(
+                    application: lease.application,
+                    region: agent.region,
+                    granting: lease.held.keys.sorted()
+                )
+                thin[key, default: 0] += 1
+            }
+        }
+        return thin
+    }
+}

@@ -1,0 +1,186 @@
+import Domain
+import OperatorAPI
+
+/// What the loss of each active region would cost, as this controller has seen it.
+struct LossWatch: Sendable {
+    /// The last hours.
+    fileprivate(set) var hours = ExposureWatch()
+    /// Since when the loss of an application's active region has cost more than the plan allows.
+    fileprivate var exposedSince: [ApplicationID: Instant] = [:]
+    /// Where it would cost clearly less than the plan allows.
+    fileprivate(set) var clearlyWithinObjective: Set<ApplicationID> = []
+
+    mutating func stopLeading() { (exposedSince, clearlyWithinObjective) = ([:], []) }
+}
+
+// The possible data loss of an active region is recorded. If it exceeds the objective, people are paged while the region still lives.
+extension Alerting {
+    /// Every controller measures, so that any new leader can report a whole hour.
+    mutating func watchExposure() {
+        guard now.instant >= lossWatch.hours.dueAt, !monitoring.isBlind(at: now.instant) else { return }
+        let measured = cluster.applications.values.filter(\.plan.measuresLoss)
+        let sights = measured.filter(monitoring.isWell).map { state in
+            ExposureWatch.Sight(
+                application: state.plan.application,
+                loss: monitoring.losses(of: state, at: now.instant).compactMap { $0.loss?.loss }.min(),
+                limit: state.plan.objectives.rpo
+            )
+        }
+        lossWatch.hours.add(sights, at: now)
+        guard isLeader else { return }
+        if !measured.isEmpty { recordExposure() }
+        pageAboutExposure()
+    }
+
+    /// Hours that an earlier leader could not record are recorded by the next one.
+    private mutating func recordExposure() {
+        for hour in lossWatch.hours.ended where hour.start > cluster.exposedHour {
+            record(cluster.event(of: hour))
+        }
+    }
+
+    // MARK: Pages
+
+    private mutating func pageAboutExposure() {
+        let paged = cluster.pagedExposures
+        for (application, state) in cluster.applications {
+            reviewExposure(of: application, state, isPaged: paged.contains(application))
+        }
+    }
+
+    private mutating func reviewExposure(of application: ApplicationID, _ state: ApplicationState, isPaged: Bool) {
+        guard let limit = state.plan.objectives.rpo, state.plan.measuresLoss else {
+            lossWatch.exposedSince[application] = nil
+            if isPaged {
+                settle(.exposure(application), "the plan no longer sets an objective, or no check measures the loss")
+            }
+            return
+        }
+        guard monitoring.isWell(state) else {
+            lossWatch.exposedSince[application] = nil
+            return
+        }
+        let losses = monitoring.losses(of: state, at: now.instant)
+        let best = losses.compactMap(\.loss).min { $0.loss < $1.loss }
+        let least = best?.loss
+        let isCovered = least.map { $0 <= limit * 4 / 5 } ?? false
+        if isCovered {
+            lossWatch.clearlyWithinObjective.insert(application)
+        } else {
+            lossWatch.clearlyWithinObjective.remove(application)
+        }
+        guard least.map({ $0 > limit }) ?? true else {
+            lossWatch.exposedSince[application] = nil
+            // One that goes up and down about the objective is one trouble, and so are backups that come too seldom.
+            guard isPaged, let least, isCovered,
+                best?.origin != .backup || !hasFailingBackups(application, at: now.instant)
+            else { return }
+            let reason = "it would cost \(least.text) of writes now; the objective is \(limit.text)"
+            return settle(.exposure(application), reason)
+        }
+        if isPaged { return noteDivergences(of: state) }
+        let since = lossWatch.exposedSince[application] ?? now.instant
+        lossWatch.exposedSince[application] = since
+        let patience = least == nil ? Self.unknownPatience : Self.exposurePatience
+        guard now.instant - since >= patience else { return }
+        let cost = least.map { "would cost \($0.text) of writes now" } ?? "would cost an unknown amount of writes"
+        raise(
+            .exposure(application),
+            "\(application): the loss of \(state.assignment.region) \(cost); the objective is \(limit.text)",
+            details: losses.map {
+                "\($0.region): \($0.loss?.summary ?? "unknown, because some checks that measure it do not report")"
+            } + monitoring.divergences(of: state, at: now.instant).map(\.note)
+                + ["a failover would be held"],
+            facts: monitoring.divergences(of: state, at: now.instant).map(\.fact)
+        )
+    }
+
+    /// A region that was replaced may come back when people have been paged already.
+    private mutating func noteDivergences(of state: ApplicationState) {
+        guard let incident = cluster.openIncident(about: .exposure(state.plan.application)) else { return }
+        for divergence in monitoring.divergences(of: state, at: now.instant)
+        where !cluster.hasReported(divergence.fact, about: incident.subject) {
+            record(.incident(.noted(incident.id, [divergence.note], facts: [divergence.fact])))
+        }
+    }
+
+    private static var exposurePatience: Duration { .seconds(15) }
+    /// A new leader, or an agent that has just started, has the numbers by then.
+    private static var unknownPatience: Duration { .seconds(60) }
+}
+
+extension DivergenceView {
+    fileprivate var fact: IncidentFact { .divergence(region, remedy: remedy.text) }
+}
+
+extension ClusterState {
+    /// The applications of which people know it already.
+    fileprivate var pagedExposures: Set<ApplicationID> {
+        Set(openIncidents.compactMap { if case .exposure(let application) = $0.subject { application } else { nil } })
+    }
+
+    /// The record of an hour that is over.
+    func event(of hour: ExposureWatch.Hour) -> JournalEvent {
+        let exposures = applications.compactMap { application, state -> HourlyExposure? in
+            guard state.plan.measuresLoss else { return nil }
+            let seen = hour.exposures[application] ?? HourlyExposure(application: application)
+            return state.exposure.notable(seen, inHourFrom: hour.start)
+        }
+        return .exposure(.hourEnded(start: hour.start, exposures: exposures))
+    }
+}
+
+/// The data loss that failures of active regions would have caused, hour by hour, as one controller has seen it.
+///
+/// Every controller watches, and the leader records each hour when it is over: so a new leader needs nothing from the last one.
+/// Time before a controller's start does not count.
+struct ExposureWatch: Sendable {
+    /// The result of one look at an application.
+    struct Sight: Sendable {
+        var application: ApplicationID
+        /// `nil` if unknown.
+        var loss: Duration?
+        /// The objective of the plan, if it has one.
+        var limit: Duration?
+    }
+
+    struct Hour: Sendable {
+        let start: Timestamp
+        fileprivate(set) var exposures: [ApplicationID: HourlyExposure] = [:]
+    }
+
+    private var lookedAt: Instant?
+    /// The last one is still running.
+    private(set) var hours: [Hour] = []
+
+    var ended: ArraySlice<Hour> { hours.dropLast() }
+    var dueAt: Instant { lookedAt.map { $0 + Self.betweenLooks } ?? .boot }
+
+    /// The present value counts for the time since the last look, unless that is too long ago.
+    mutating func add(_ sights: [Sight], at now: Moment) {
+        let span = lookedAt.map { min(now.instant - $0, Self.betweenLooks * 2) } ?? .zero
+        lookedAt = now.instant
+        let start = now.wall.floored(to: .hour)
+        if hours.last?.start != start { hours.append(Hour(start: start)) }
+        hours.removeFirst(max(0, hours.count - Self.mostHours))
+        for sight in sights {
+            hours[hours.count - 1].exposures[sight.application, default: HourlyExposure(application: sight.application)]
+                .add(sight, for: span)
+        }
+    }
+
+    /// A peak that is shorter may be missed.
+    private static var betweenLooks: Duration { .seconds(5) }
+    /// A cluster that has no leader for longer has other troubles.
+    private static var mostHours: Int { 24 }
+}
+
+extension HourlyExposure {
+    fileprivate mutating func add(_ sight: ExposureWatch.Sight, for span: Duration) {
+        watched += span
+        guard let loss = sight.loss else { return unknown += span }
+        // Whole seconds are worse than before less often, and tell as much.
+        worst = max(worst ?? .zero, .seconds((loss + .milliseconds(999)).components.seconds))
+        if let limit = sight.limit, loss > limit { exceeded += span }
+    }
+}

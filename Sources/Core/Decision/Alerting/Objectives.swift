@@ -1,0 +1,104 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// The possible data loss of each active region, now and on the last days, compared with the objectives of the plans.
+extension Alerting {
+    func objectives(at now: Instant) -> [ObjectivesView] {
+        cluster.applications.values.map { state in
+            ObjectivesView(
+                application: state.plan.application,
+                active: state.assignment.region,
+                objectives: state.plan.objectives,
+                isLossMeasured: state.plan.measuresLoss,
+                targets: monitoring.losses(of: state, at: now),
+                recovery: recovery(of: state.plan),
+                divergences: monitoring.divergences(of: state, at: now)
+            )
+        }
+    }
+
+    // MARK: Recovery
+
+    private func recovery(of plan: Plan) -> RecoveryView? {
+        for scenario in plan.scenarios where scenario.movesRegion {
+            guard let bound = RecoveryBound(plan: plan, scenario: scenario, roundTrip: LintFacts().roundTrip) else {
+                continue
+            }
+            let past = cluster.executions.values.lazy.map(\.state).filter { $0.header.application == plan.application }
+            return RecoveryView(
+                RecoveryForecast(of: scenario.runbook.untilServed, bound, by: StepTimes(of: past)),
+                bound
+            )
+        }
+        return nil
+    }
+
+    /// From the beginning of a failover until customers are served; `nil` until all its steps have run once.
+    func measuredRunbook(of plan: Plan) -> Duration? {
+        recovery(of: plan).flatMap { $0.steps.allSatisfy(\.isMeasured) ? $0.expected - $0.detection : nil }
+    }
+
+    // MARK: History
+
+    func objectivesHistory(of application: ApplicationID) -> ObjectivesHistoryView? {
+        guard let state = cluster.applications[application] else { return nil }
+        var exposure = state.exposure
+        // This controller has seen these hours itself; the journal does not have them yet.
+        for hour in lossWatch.hours.hours where hour.start > cluster.exposedHour {
+            if let seen = hour.exposures[application] { exposure.note(seen, inHourFrom: hour.start) }
+        }
+        return ObjectivesHistoryView(
+            application: application,
+            objectives: state.plan.objectives,
+            days: exposure.days.reversed(),
+            recoveries: recoveries(of: state)
+        )
+    }
+
+    private func recoveries(of state: ApplicationState) -> [ObjectivesHistoryView.Recovery] {
+        let done = cluster.executions.values.map(\.state).filter {
+            $0.header.application == state.plan.application && $0.hasSucceeded
+        }
+        let all = done.compactMap { execution -> ObjectivesHistoryView.Recovery? in
+            guard let end = execution.endedAt, let span = state.recoveries.span(of: execution.header, endedAt: end)
+            else {
+                return nil
+            }
+            return ObjectivesHistoryView.Recovery(
+                execution: execution.header.id,
+                kind: execution.header.kind,
+                drill: execution.header.drill,
+                source: execution.header.source,
+                target: execution.header.target,
+                began: span.began,
+                took: span.took
+            )
+        }
+        return Array(all.sorted { ($0.began, $0.execution) > ($1.began, $1.execution) }.prefix(Self.mostRecoveries))
+    }
+
+    private static var mostRecoveries: Int { 20 }
+}
+
+extension RecoveryView {
+    fileprivate init(_ forecast: RecoveryForecast, _ bound: RecoveryBound) {
+        self.init(
+            expected: forecast.total,
+            detection: forecast.detection,
+            steps: forecast.steps.map { Step(step: $0.step, takes: $0.takes, isMeasured: $0.isMeasured) },
+            cached: forecast.cached,
+            longest: bound.longest,
+            waitsForPeople: bound.waitsForPeople
+        )
+    }
+}
+
+extension ExecutionState {
+    fileprivate var hasSucceeded: Bool {
+        switch phase {
+        case .ended(.succeeded, _), .ended(.succeededWithFailures, _): true
+        case .forward, .compensating, .aborting, .ended: false
+        }
+    }
+}

@@ -1,0 +1,98 @@
+import Domain
+
+/// Who is on call for each application, as this controller has last read it.
+struct OnCallWatch: Sendable {
+    /// With the rota by which it was read: a new plan may have another one.
+    fileprivate var turns: [ApplicationID: (rota: Rota, turn: Turn)] = [:]
+}
+
+extension Alerting {
+    /// While a rota cannot be read, the last known people stay on call until the end of their turn. After that, and where it was read and
+    /// does not say who is, everyone is.
+    mutating func note(_ turn: Turn?, by rota: Rota, of application: ApplicationID, failure: DeliveryFailure?) {
+        guard cluster.applications[application]?.plan.communications.onCall == rota else { return }
+        if let turn { return onCall.turns[application] = (rota, turn) }
+        let isOver = onCall.turns[application]?.turn.until.map { $0 <= now.wall } ?? false
+        if isOver || failure?.mayRetry != true { onCall.turns[application] = nil }
+    }
+
+    // MARK: Escalation
+
+    /// Pages the next people while customers are without the application and no one has acknowledged that.
+    mutating func escalate() {
+        for escalation in escalations where escalation.due <= now.wall {
+            guard let incident = cluster.incidents[escalation.incident] else { continue }
+            // Plans of several applications may name the same person.
+            let paged = incident.escalatedTo.flatMap { application, names in
+                let plan = cluster.applications[application]?.plan.communications
+                return names.compactMap { plan?.channel(to: $0.rawValue) }
+            }
+            let waited = (now.wall - escalation.since).brief
+            let lines = [
+                "no one has acknowledged it for \(waited.text)", "take it on: holdfast incidents ack \(incident.id)",
+            ]
+            let ids = escalation.to.map(\.id)
+            record(.incident(.escalated(id: incident.id, application: escalation.application, to: ids)))
+            let next = escalation.to.filter { !paged.contains($0) }
+            notify(.page, incident.subject, incident.id, incident.headline, lines, to: next)
+        }
+    }
+
+    /// The contacts who are on call for an application. Where that is not known, or none of them can be paged, these are all of the rota,
+    /// as in a gap of a calendar if no other channel wakes anyone: better one too many than no one.
+    func peopleOnCall(for application: ApplicationID) -> [Contact] {
+        guard let communications = cluster.applications[application]?.plan.communications,
+            let rota = communications.onCall
+        else { return [] }
+        let everyone = communications.contacts.filter { rota.turns.isEmpty || rota.turns.contains($0.id) }
+        guard let (source, turn) = onCall.turns[application], source == rota else { return everyone }
+        if turn.contacts.isEmpty { return communications.staffChannels.contains(where: \.wakesPeople) ? [] : everyone }
+        let present = communications.contacts.filter { turn.contacts.contains($0.id) }
+        return present.contains { communications.channel(to: $0.id.rawValue) != nil } ? present : everyone
+    }
+
+    /// The channels that get every page and note about an application, with those of the people on call.
+    func pagers(of application: ApplicationID) -> [Channel] {
+        guard let communications = cluster.applications[application]?.plan.communications else { return [] }
+        let alerting = peopleOnCall(for: application).compactMap { communications.channel(to: $0.id.rawValue) }
+        return (communications.staffChannels + alerting).unique
+    }
+
+    /// People who are to be paged about an incident, and when.
+    struct DueEscalation {
+        var incident: IncidentID
+        var application: ApplicationID
+        /// Since when customers are without the application in it.
+        var since: Timestamp
+        var due: Timestamp
+        var to: [Channel]
+    }
+
+    var escalations: [DueEscalation] {
+        cluster.openIncidents.filter { $0.subject.isLossOfService && $0.acknowledgedBy == nil }.flatMap { incident in
+            cluster.unwell(in: incident).flatMap { escalations(of: incident, for: $0) }
+        }
+    }
+
+    private func escalations(of incident: Incident, for state: ApplicationState) -> [DueEscalation] {
+        let (application, communications) = (state.plan.application, state.plan.communications)
+        let told = incident.escalatedTo[application, default: []]
+        let since = max(incident.openedAt, state.lossSince ?? incident.openedAt)
+        return communications.escalation.compactMap { step in
+            let channels = step.to.compactMap(communications.channel(to:)).filter { !told.contains($0.id) }
+            guard !channels.isEmpty else { return nil }
+            return DueEscalation(
+                incident: incident.id,
+                application: application,
+                since: since,
+                due: since + step.after,
+                to: channels
+            )
+        }
+    }
+}
+
+extension Channel {
+    /// The controller's log does not.
+    fileprivate var wakesPeople: Bool { uses.kind != .log }
+}

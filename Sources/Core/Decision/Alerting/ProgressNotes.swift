@@ -1,0 +1,71 @@
+import Domain
+
+// Regular news of an incident, for all who wait for its end.
+extension Alerting {
+    /// Tells people how a loss of service stands, as often as the plans of its applications ask for: what people have noted since the
+    /// last time, and what Holdfast knows. The incident's own timeline says when that was, also to the next leader.
+    mutating func tellProgress() {
+        for (incident, due) in progressNotes where due <= now.wall {
+            let notes = incident.timeline.filter { $0.at > incident.lastProgress && $0.by != nil }.map(\.text)
+            let asked = notes.isEmpty ? incident.commander.map { incident.question(to: $0) } : nil
+            let lines =
+                notes + (asked.map { [$0] } ?? []) + cluster.unwell(in: incident).prefix(Self.mostLines).map(situation)
+            let age = (now.wall - incident.openedAt).brief
+            let title = "open for \(age.text): \(incident.headline)"
+            record(.incident(.noted(incident.id, [title] + lines, facts: [.progress])))
+            notify(.note, incident.subject, incident.id, title, lines, to: readers(of: incident))
+        }
+    }
+
+    private func readers(of incident: Incident) -> [Channel] {
+        cluster.unwell(in: incident).map(\.plan.communications).filter { $0.updates != nil }.flatMap { plan in
+            plan.updatesTo.map { names in plan.channels.filter { names.contains($0.id) } } ?? channels(of: incident)
+        }.unique
+    }
+
+    private func situation(of state: ApplicationState) -> String {
+        let (application, region) = (state.plan.application, state.assignment.region)
+        let questions = cluster.questions.values.map(\.question)
+        if let question = questions.first(where: { $0.application == application && $0.holdsUpRecovery }) {
+            return "\(application) waits for people: \(question.text) (holdfast approve \(question.id))"
+        }
+        if let open = cluster.openRecovery(of: application) {
+            return "\(application): \(open.id) is under way: holdfast executions show \(open.id)"
+        }
+        guard state.assignment.isActivated else {
+            return "\(application): customers are not served until the move is finished: \(state.finishingMove)"
+        }
+        let verdict = state.verdicts[region]?.rawValue ?? "not judged yet"
+        return "\(application): active in \(region), which is \(verdict)"
+    }
+
+    private static var mostLines: Int { 20 }
+
+    /// The incidents whose end people wait for, and when they are to hear of each next.
+    var progressNotes: [(incident: Incident, due: Timestamp)] {
+        cluster.openIncidents.filter(\.subject.isLossOfService).compactMap { incident in
+            let pause = cluster.unwell(in: incident).compactMap(\.plan.communications.updates).min()
+            return pause.map { (incident, incident.lastProgress + $0) }
+        }
+    }
+}
+
+extension Question {
+    fileprivate var holdsUpRecovery: Bool {
+        switch subject {
+        case .scenario, .step: true
+        case .announcement, .drill: false
+        }
+    }
+}
+
+extension Incident {
+    /// Facts alone tell little: who leads the work knows more.
+    fileprivate func question(to commander: OperatorName) -> String {
+        "\(commander), what do you know? holdfast incidents note \(id) \"…\""
+    }
+
+    fileprivate var lastProgress: Timestamp {
+        facts.position(of: .progress).flatMap { timeline.dropFirst($0).first?.at } ?? openedAt
+    }
+}

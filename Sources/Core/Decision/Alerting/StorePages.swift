@@ -1,0 +1,90 @@
+import Domain
+
+/// What the leader has found wrong with the coordination store while it still works.
+struct StoreWatch: Sendable {
+    fileprivate struct StandingFault {
+        var since: Instant
+        /// When it ended; `nil` while it lasts.
+        var endedAt: Instant?
+        var isPaged = false
+    }
+
+    /// The faults of etcd's members, by their summaries.
+    fileprivate var faults: [String: StandingFault] = [:]
+    /// Whether the store is kept small; `nil` until it has said so to this leader.
+    fileprivate var isKeptSmall: Bool?
+    /// Why it is not, until operators are paged.
+    fileprivate var unpagedUpkeep: String?
+
+    mutating func noteTidied(failure: String?) { (isKeptSmall, unpagedUpkeep) = (failure == nil, failure) }
+
+    /// A member that fails again within this time has not recovered: it crashes in a loop, or its link flaps.
+    fileprivate static let relapse = Duration.seconds(10)
+}
+
+// One incident covers the store: members of etcd that do not work, and a store that fills up.
+extension Alerting {
+    mutating func pageAboutStore() {
+        if let failure = store.unpagedUpkeep {
+            store.unpagedUpkeep = nil
+            raiseOnce(.storeFillingUp, about: .store, "the coordination store is filling up", details: [failure])
+        }
+        // Without a quorum nothing can be journalled, and every controller pages by itself.
+        guard !monitoring.isStoreSilent(at: now) else { return }
+        let members = monitoring.storeMembers(at: now)
+        pageAbout(members.faults.filter { !isPagedWithItsController($0) })
+        guard store.faults.isEmpty, members.faults.isEmpty, store.isKeptSmall ?? hasLedForLong else { return }
+        settle(.store, members.all.isEmpty ? "it has room again" : "every member of etcd works, and has room")
+    }
+
+    private mutating func pageAbout(_ faults: [StoreMembers.Fault]) {
+        let now = now.instant
+        for (summary, standing) in store.faults where !faults.contains(where: { $0.summary == summary }) {
+            let end = standing.endedAt ?? now
+            store.faults[summary]?.endedAt = end
+            if now >= end + StoreWatch.relapse { store.faults[summary] = nil }
+        }
+        var news: [StoreMembers.Fault] = []
+        for fault in faults {
+            // An earlier leader may have paged.
+            let isKnown = !hasLedForLong && cluster.hasReported(fault.fact, about: .store)
+            var standing = store.faults[fault.summary] ?? StoreWatch.StandingFault(since: now, isPaged: isKnown)
+            standing.endedAt = nil
+            if !standing.isPaged, now >= standing.since + QuorumWatch.patience {
+                standing.isPaged = true
+                news.append(fault)
+            }
+            store.faults[fault.summary] = standing
+        }
+        guard let first = news.first else { return }
+        let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
+        raise(.store, first.summary + more, details: news.map(\.words) + consequences, facts: news.map(\.fact))
+    }
+
+    private var consequences: [String] {
+        let members = monitoring.storeMembers(at: now)
+        let active = Set(cluster.applications.values.map(\.assignment.region)).sorted()
+        let fatal = active.filter { members.quorumLeft(afterLosing: $0) < members.majority }
+        return fatal.map { "until then, the loss of \($0) would end etcd's quorum, and nothing could fail over" }
+    }
+
+    /// A lost host or region is one trouble: its member is paged about when its controller is back without it.
+    private func isPagedWithItsController(_ fault: StoreMembers.Fault) -> Bool {
+        guard let region = fault.region, offlineControllers.contains(where: { snapshot.places[$0]?.region == region })
+        else {
+            return false
+        }
+        return cluster.hasReported(fault.fact, about: .leases)
+            || cluster.applications.keys.contains { cluster.openIncident(about: .region(region, $0)) != nil }
+    }
+
+    var offlineControllers: [ControllerID] { snapshot.controllerSet.everyone.filter { !context.isThere($0) } }
+
+    /// By then a new leader has probed the members, and has tried to keep the store small.
+    private var hasLedForLong: Bool { context.leadsSince.map { now.instant >= $0 + QuorumWatch.patience } ?? false }
+
+    var storeDues: [Instant?] {
+        store.faults.values.flatMap { [$0.since + QuorumWatch.patience, $0.endedAt.map { $0 + StoreWatch.relapse }] }
+            + [context.leadsSince.map { $0 + QuorumWatch.patience }]
+    }
+}

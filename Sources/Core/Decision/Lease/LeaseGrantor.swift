@@ -1,0 +1,499 @@
+import Domain
+
+/// One controller's grants for one application, and the promise that it makes by voting
+/// (safety contract, 3.1 rules 1, 3, 5, 6).
+///
+/// A vote confirms that no grant of this controller for the epoch is valid. From before it is sent until its withdrawal is known
+/// to be stored, nothing is granted.
+package struct LeaseGrantor: Sendable {
+    package let application: ApplicationID
+    package let process: ProcessNumber
+    package let controller: ControllerID
+    package private(set) var snapshot: ApplicationSnapshot
+    package private(set) var vote = VoteState.none
+    private var controllerSet: ControllerSetDescription
+    /// The grants of the present epoch by agent: kept until no clock can still count them.
+    private var ledger: [AgentProcess: LedgerEntry] = [:]
+    private var agreesTo: ProposalNumber?
+    /// The highest epoch that each agent has reported, where the store has not reached it.
+    private var laterEpochs: [AgentID: Epoch] = [:]
+    /// The epoch that each agent reported first.
+    private var firstClaims: [AgentID: Epoch] = [:]
+    private var drained: Set<AgentID> = []
+    private var heldEpoch: Epoch = 0
+    private var sequence: VoteSequence
+    /// How the plan guards the application; nothing is granted and nothing voted without a plan.
+    private var guarding: Guarding?
+    /// The longest terms that are known to be stored.
+    private var storedTerms: LeaseTerms
+    /// The last grants, since the process began to stop: from then on it makes no others.
+    private var handedOver: [HandOver.Entry]?
+    /// An order to the store is on its way; the next one waits for its answer.
+    private var awaitsStore = false
+    private var awaitsTerms = false
+    /// Not before then is an order repeated whose answer was no.
+    private var retryAt = Instant.boot
+    /// Not before then is a vote cast again that the store has refused: it may refuse the next one too.
+    private var castAgainAt = Instant.boot
+    /// When to look again for guardians that are long gone.
+    private var pruneAt = Instant.boot
+    /// Before then a vote cannot be cast, unless a guardian reports that it has fenced.
+    private var provableFrom = Instant.boot
+    /// Until then, what was granted under an earlier controller set may be alive.
+    private var earlierSetsGrantUntil: Instant
+    /// Until then, guardians that this process does not know may write under grants of its predecessor (rule 6).
+    private let strangersHoldUntil: Instant
+    /// Until then, last grants of its predecessors may be alive.
+    private var inheritedUntil = Instant.boot
+    private let startedAt: Instant
+
+    /// - Parameters:
+    ///   - application: what the grants and votes are for.
+    ///   - registration: what the first transaction of this process returned.
+    ///   - board: what that transaction read.
+    ///   - now: a moment not before that transaction was sent.
+    package init(
+        application: ApplicationID,
+        registration: LeaseRegistration,
+        snapshot: ApplicationSnapshot,
+        at now: Instant
+    ) {
+        self.application = application
+        self.snapshot = snapshot
+        controller = registration.controller
+        process = registration.process
+        controllerSet = registration.controllerSet
+        storedTerms = registration.longestTerms
+        sequence = snapshot.sequences[registration.controller] ?? 0
+        startedAt = now
+        strangersHoldUntil = now + registration.longestTerms.longestHold
+        earlierSetsGrantUntil = strangersHoldUntil
+        inherit(registration.handOver, at: now)
+    }
+
+    package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
+        switch event {
+        case .boardChanged(let snapshot): learn(snapshot)
+        case .agreed(let proposal, let agrees): note(agrees, to: proposal)
+        case .guardingChanged(let newer): guarding = newer
+        case .drainsChanged(let agents): drained = agents
+        case .holdChanged(let epoch): heldEpoch = epoch
+        case .raiseEnded(let terms): noteRaised(terms, at: now)
+        case .voteEnded(let cast, let result): note(result, of: cast, at: now)
+        case .withdrawalEnded(let result): note(result, at: now)
+        case .woken: break
+        }
+        return review(at: now)
+    }
+
+    /// The answer to a report, with a grant where one may be given.
+    package mutating func answer(to guardian: ReportingLeaseHolder, at now: Instant) -> (LeaseAnswer, [Effect]) {
+        let isNews = noteHeard(guardian, at: now)
+        prune(at: now)
+        var answer = LeaseAnswer(
+            application: application,
+            assignment: snapshot.assignment,
+            openProposal: snapshot.openProposal?.number
+        )
+        if let terms = grantableTerms(for: guardian) {
+            enter(guardian, terms: terms, at: now)
+            answer.grant = Grant(
+                epoch: snapshot.assignment.epoch,
+                terms: terms,
+                controllerSet: controllerSet,
+                proposalsOver: snapshot.proposalsOver
+            )
+        }
+        // While it agrees, a review goes through the whole ledger.
+        return (answer, isNews || !isAgreed || provableFrom <= now ? review(at: now) : [])
+    }
+
+    /// Epochs above the given one that guardians reported before they heard of the present epoch.
+    package func claims(above epoch: Epoch) -> [EpochClaim] {
+        firstClaims.filter { $0.value > epoch && $0.value < snapshot.assignment.epoch }
+            .map { EpochClaim(agent: $0.key, epoch: $0.value) }
+            .sorted { $0.agent < $1.agent }
+    }
+
+    /// Guardians that know an epoch above the store's: the store was set back, this controller's view of it is late, or they are
+    /// wrong. Nothing is granted until that is resolved (rule 8).
+    ///
+    /// One agent must not be able to stop an application for ever. A person who drains it declares it wrong; if the store was really
+    /// set back, every guardian that was active then reports the same, so that draining one opens nothing.
+    package var guardiansAhead: [EpochClaim] {
+        laterEpochs.filter { !drained.contains($0.key) }
+            .map { EpochClaim(agent: $0.key, epoch: $0.value) }
+            .sorted { $0.agent < $1.agent }
+    }
+
+    /// Grants carry this set from now on. An earlier one never comes back: a message that shows it is late.
+    package mutating func adopt(_ set: ControllerSetDescription) {
+        guard set.version > controllerSet.version else { return }
+        controllerSet = set
+        earlierSetsGrantUntil = ledger.values.map(\.deadAt).reduce(strangersHoldUntil, max)
+    }
+
+    /// Whether it grants under this set or a later one, and nothing that it, or a process of this controller before, granted
+    /// under an earlier one is alive (rule 7).
+    package func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
+        controllerSet.version >= version && earlierSetsGrantUntil <= now
+    }
+}
+
+// MARK: Grants
+
+extension LeaseGrantor {
+    /// The terms to grant under, or `nil` if nothing may be granted.
+    ///
+    /// Terms longer than the stored ones wait for the store; until then the stored ones are granted, because a gap
+    /// would fence.
+    private func grantableTerms(for guardian: ReportingLeaseHolder) -> LeaseTerms? {
+        guard case .leases(let wanted, _) = guarding, guardian.hasSoundFence, mayGrant, handedOver == nil,
+            guardian.region == snapshot.assignment.region, isGrantable
+        else { return nil }
+        let terms = LeaseTerms(
+            ttl: min(wanted.ttl, storedTerms.ttl),
+            fenceTimeout: min(wanted.fenceTimeout, storedTerms.fenceTimeout)
+        )
+        return terms.ttl > .zero ? terms : nil
+    }
+
+    /// Whether the epoch is one that may be granted at all (rule 8).
+    private var isGrantable: Bool {
+        snapshot.assignment.epoch > heldEpoch && (guardiansAhead.isEmpty || isPlanted(.laterEpochsAreIgnored))
+    }
+
+    /// Whether there is no vote, and none is about to be cast.
+    private var mayGrant: Bool {
+        switch vote {
+        case .none: !isAgreed
+        case .casting, .standing: false
+        case .withdrawing: isPlanted(.grantsBeforeItIsWithdrawn)
+        }
+    }
+
+    /// Whether this controller agrees to the proposal that is open: it has stopped granting.
+    private var isAgreed: Bool { snapshot.openProposal != nil && snapshot.openProposal?.number == agreesTo }
+
+    /// - Returns: whether less than before may be alive of what was granted to it.
+    private mutating func noteHeard(_ guardian: ReportingLeaseHolder, at now: Instant) -> Bool {
+        let agent = guardian.process.agent
+        firstClaims[agent] = firstClaims[agent] ?? guardian.lease.highestEpoch
+        if guardian.lease.highestEpoch > snapshot.assignment.epoch {
+            laterEpochs[agent] = max(laterEpochs[agent] ?? 0, guardian.lease.highestEpoch)
+        }
+        guard var entry = ledger[guardian.process] else { return false }
+        let (fencedSince, left) = (entry.fencedSince, entry.left)
+        entry.heardAt = now
+        entry.fencedSince = max(entry.fencedSince, self.fencedSince(guardian))
+        entry.left = self.left(entry, after: guardian.lease, at: now)
+        ledger[guardian.process] = entry
+        return entry.fencedSince != fencedSince || entry.left != left
+    }
+
+    private func fencedSince(_ guardian: ReportingLeaseHolder) -> ReportNumber {
+        guard let since = guardian.lease.fencedSince else { return 0 }
+        return isPlanted(.confirmsByTheLatestReport) ? guardian.report : since
+    }
+
+    private mutating func enter(_ guardian: ReportingLeaseHolder, terms: LeaseTerms, at now: Instant) {
+        let old = ledger[guardian.process]
+        ledger[guardian.process] = LedgerEntry(
+            grantedAt: now,
+            report: max(guardian.report, old?.report ?? 0),
+            terms: terms.union(old?.terms ?? terms),
+            fencedSince: old?.fencedSince ?? 0,
+            heardAt: now,
+            left: old?.left
+        )
+    }
+
+    /// Forgets processes that are long gone: their grants are dead, and they are not heard any more. That changes nothing but the
+    /// memory that they take, so it is seldom done.
+    private mutating func prune(at now: Instant) {
+        guard pruneAt <= now else { return }
+        pruneAt = now + Self.pruneInterval
+        guard ledger.values.contains(where: { $0.isOver(at: now) }) else { return }
+        ledger = ledger.filter { !$0.value.isOver(at: now) }
+    }
+
+    private static var pruneInterval: Duration { .seconds(10) }
+
+    private mutating func noteRaised(_ terms: LeaseTerms?, at now: Instant) {
+        awaitsTerms = false
+        if let terms { storedTerms = storedTerms.union(terms) } else { retryAt = now + Self.retryPause }
+    }
+
+    /// Long enough not to press a store that is in trouble, short beside a lease.
+    private static var retryPause: Duration { .milliseconds(250) }
+}
+
+// MARK: The vote
+
+extension LeaseGrantor {
+    /// Takes over the state of the store. A closed proposal ends its votes and never opens again: a board that shows it open is
+    /// out of date.
+    private mutating func learn(_ newer: ApplicationSnapshot) {
+        guard newer.assignment.epoch >= snapshot.assignment.epoch, newer.proposalsOver >= snapshot.proposalsOver,
+            newer.lastProposal >= snapshot.lastProposal
+        else { return }
+        sequence = max(sequence, newer.sequences[controller] ?? 0)
+        let epochMoved = newer.assignment.epoch > snapshot.assignment.epoch
+        snapshot = newer
+        if let voted = votedProposal, epochMoved || newer.proposalsOver >= voted { vote = .none }
+        if epochMoved { forgetEndedEpoch() }
+    }
+
+    private var votedProposal: ProposalNumber? {
+        switch vote {
+        case .casting(let vote), .standing(let vote): vote.proposal
+        case .none, .withdrawing: nil
+        }
+    }
+
+    /// An epoch that has ended is never granted again, so nothing that was granted under it has to be waited for: guardians
+    /// count grants of one epoch only, and a majority of controllers has promised that theirs are dead.
+    private mutating func forgetEndedEpoch() {
+        vote = .none
+        agreesTo = nil
+        ledger = [:]
+        laterEpochs = laterEpochs.filter { $0.value > snapshot.assignment.epoch }
+    }
+
+    private mutating func note(_ agrees: Bool, to proposal: ProposalNumber) {
+        if agrees {
+            agreesTo = proposal
+        } else if agreesTo == proposal {
+            agreesTo = nil
+        }
+    }
+
+    private mutating func note(_ result: StoreResult, of cast: Vote, at now: Instant) {
+        awaitsStore = false
+        guard vote == .casting(cast) else { return }
+        switch result {
+        case .stored: vote = .standing(cast)
+        case .refused:
+            vote = .withdrawing
+            castAgainAt = now + Self.retryPause
+        case .unknown: retryAt = now + Self.retryPause
+        }
+    }
+
+    private mutating func note(_ result: WithdrawalResult, at now: Instant) {
+        awaitsStore = false
+        guard vote == .withdrawing else { return }
+        switch result {
+        case .stored(let next):
+            sequence = max(sequence, next)
+            vote = .none
+        case .refused, .unknown: retryAt = now + Self.retryPause
+        }
+    }
+
+    /// Does what the present state asks for, one order to the store at a time.
+    private mutating func review(at now: Instant) -> [Effect] {
+        guard now >= retryAt else { return [.wake(at: retryAt)] }
+        return raiseTermsIfNeeded() + reviewVote(at: now)
+    }
+
+    private mutating func raiseTermsIfNeeded() -> [Effect] {
+        guard case .leases(let wanted, _) = guarding, !awaitsTerms, storedTerms.union(wanted) != storedTerms else {
+            return []
+        }
+        awaitsTerms = true
+        return [.raiseTerms(storedTerms.union(wanted))]
+    }
+
+    private mutating func reviewVote(at now: Instant) -> [Effect] {
+        switch vote {
+        case .none: return castIfProven(at: now)
+        case .casting(let cast): return isAgreed ? order(.cast(cast)) : withdraw()
+        case .standing: return isAgreed ? [] : withdraw()
+        case .withdrawing: return withdraw()
+        }
+    }
+
+    private mutating func order(_ effect: Effect) -> [Effect] {
+        guard !awaitsStore else { return [] }
+        awaitsStore = true
+        return [effect]
+    }
+
+    /// A vote whose outcome is not known stands until its withdrawal is stored.
+    private mutating func withdraw() -> [Effect] {
+        vote = .withdrawing
+        return order(.withdraw(epoch: snapshot.assignment.epoch))
+    }
+
+    private mutating func castIfProven(at now: Instant) -> [Effect] {
+        guard isAgreed, let proposal = snapshot.openProposal, proposal.epoch == snapshot.assignment.epoch else {
+            return []
+        }
+        let provenAt = provenAt(proposal.proof, at: now)
+        provableFrom = provenAt ?? .boot
+        guard let provenAt else { return [] }
+        guard castAgainAt <= now else { return [.wake(at: castAgainAt)] }
+        guard provenAt <= now else { return [.wake(at: provenAt)] }
+        let cast = Vote(
+            controller: controller,
+            process: process,
+            sequence: sequence,
+            application: application,
+            epoch: proposal.epoch,
+            proposal: proposal.number
+        )
+        vote = .casting(cast)
+        return order(.cast(cast))
+    }
+
+    private var strangersMayWriteUntil: Instant {
+        isPlanted(.strangersAreNotWaitedFor) ? .boot : max(strangersHoldUntil, unknownLeftUntil)
+    }
+
+    /// A restored store does not know the last grants from after its backup: any guardian may have one.
+    private var unknownLeftUntil: Instant {
+        guard snapshot.assignment.epoch <= heldEpoch, case .leases(_, let handOver)? = guarding else { return .boot }
+        return startedAt + handOver.longestHold
+    }
+
+    /// When the last possible write under a grant of this controller ends, if it gives no other; `nil` if there are no leases.
+    var grantsEnd: Instant? {
+        guard case .leases? = guarding else { return nil }
+        return end(of: Array(ledger.values))
+    }
+
+    /// From when on it is certain that no guardian can write under a grant of this controller: now or earlier, later by
+    /// waiting, or `nil` while only a confirmation can tell (rule 3).
+    private func provenAt(_ proof: Proposal.Proof, at now: Instant) -> Instant? {
+        guard guarding != nil else { return nil }
+        let unconfirmed = ledger.values.filter { !$0.isConfirmedFenced }
+        if proof == .confirmationOnly, unconfirmed.contains(where: { $0.isHeard(at: now) }) {
+            return nil
+        }
+        return end(of: unconfirmed)
+    }
+
+    /// When the last of them is dead, and what this process does not know of too.
+    private func end(of grants: [LedgerEntry]) -> Instant { grants.map(\.deadAt).reduce(strangersMayWriteUntil, max) }
+}
+
+// MARK: A planned stop
+
+// A planned stop (safety contract, 3.1 "Availability of leases"). The last grants of a process are long, so that its
+// restart fences no region, and they are stored before they are given. The next process counts as having given them
+// (rule 6). Each ends when its guardian has fenced, when its time has passed, or soon after the guardian reports that
+// it holds a newer grant.
+extension LeaseGrantor {
+    /// Takes over what processes of this controller before have left for the present epoch.
+    ///
+    /// - Parameters:
+    ///   - handOver: what the first transaction of this process returned.
+    ///   - now: a moment not before that transaction was sent: they were left before.
+    private mutating func inherit(_ handOver: HandOver, at now: Instant) {
+        for entry in handOver.entries where entry.application == application && entry.epoch == snapshot.assignment.epoch
+        {
+            ledger[entry.guardian] = LedgerEntry(
+                grantedAt: .boot,
+                report: entry.report,
+                terms: LeaseTerms(ttl: .zero, fenceTimeout: .zero),
+                fencedSince: 0,
+                heardAt: now,
+                left: LedgerEntry.Left(entry: entry, until: now + entry.terms.longestHold)
+            )
+        }
+        inheritedUntil = ledger.values.map(\.deadAt).max() ?? .boot
+        earlierSetsGrantUntil = max(earlierSetsGrantUntil, inheritedUntil)
+    }
+
+    /// A guardian accepts no grant that answers an older report than its present grant of the same controller, and a last grant
+    /// answers no report after the one that is stored with it. Earlier promises to the fence end with
+    /// ``LeaseTerms/longestPromise``.
+    private func left(_ entry: LedgerEntry, after lease: LeaseReport, at now: Instant) -> LedgerEntry.Left? {
+        guard var left = entry.left, lease.held[controller] ?? 0 > left.entry.report else { return entry.left }
+        let promise = LeaseTerms(ttl: LeaseTerms.longestPromise, fenceTimeout: left.entry.terms.fenceTimeout)
+        (left.until, left.isReplaced) = (min(left.until, now + promise.longestHold), true)
+        return left
+    }
+
+    /// Whether the guardian reports a grant of this controller, and not just the last one of an earlier process.
+    func holdsOwnGrant(_ guardian: AgentProcess, _ lease: LeaseReport) -> Bool {
+        guard let held = lease.held[controller] else { return false }
+        return ledger[guardian]?.left.map { held > $0.entry.report } ?? true
+    }
+
+    /// Last grants of earlier processes that may still be valid.
+    package func leftAlive(at now: Instant) -> [HandOver.Entry] {
+        ledger.values.compactMap(\.left).filter { $0.until > now }.map(\.entry)
+    }
+
+    /// A last grant of an earlier process that a vote would have to wait out in full: its guardian has reported neither a newer grant nor
+    /// a closed fence.
+    func awaitedGrant(at now: Instant) -> AwaitedGrant? {
+        guard now < inheritedUntil else { return nil }
+        let awaited = ledger.values.filter { !$0.isConfirmedFenced }.compactMap(\.left).filter {
+            !$0.isReplaced && $0.until > now
+        }
+        return awaited.map(\.entry).min { $0.guardian < $1.guardian }.map(AwaitedGrant.init)
+    }
+
+    // MARK: The stop
+
+    /// From now on this process grants nothing but what it returns here, when that is stored.
+    ///
+    /// - Parameters:
+    ///   - connected: the processes that can be told. One that has ended would never report a newer grant, and a failover would wait for
+    ///     all of its last one.
+    ///   - now: the present time.
+    /// - Returns: the last grants: to each of them that holds one of this process, and what is left of processes before.
+    package mutating func beginHandOver(to connected: Set<AgentProcess>, at now: Instant) -> [HandOver.Entry] {
+        var entries = Dictionary(leftAlive(at: now).map { ($0.guardian, $0) }, uniquingKeysWith: { $1 })
+        var given: [HandOver.Entry] = []
+        if case .leases(_, let terms)? = guarding, mayGrant, isGrantable {
+            for (guardian, entry) in ledger where entry.holdsGrant(at: now) && connected.contains(guardian) {
+                // The guardian may not have heard any grant of this process: then it holds the one before, which may be longer.
+                let before = entries[guardian]?.terms ?? terms
+                given.append(
+                    HandOver.Entry(
+                        application: application,
+                        guardian: guardian,
+                        epoch: snapshot.assignment.epoch,
+                        report: entry.report,
+                        terms: terms.union(before)
+                    )
+                )
+            }
+        }
+        for entry in given { entries[entry.guardian] = entry }
+        handedOver = given.sorted { $0.guardian < $1.guardian }
+        return Array(entries.values)
+    }
+
+    /// The last grants, when they are stored: each answers once more the report that was answered last.
+    ///
+    /// - Returns: to whom, for which report, and what; nothing where the epoch is about to end.
+    package mutating func giveHandOver(at now: Instant) -> [(HandOver.Entry, LeaseAnswer)] {
+        guard mayGrant, isGrantable else { return [] }
+        return (handedOver ?? []).filter { $0.epoch == snapshot.assignment.epoch }.map { entry in
+            if var granted = ledger[entry.guardian] {
+                granted.terms = granted.terms.union(entry.terms)
+                granted.grantedAt = now
+                ledger[entry.guardian] = granted
+            }
+            let grant = Grant(
+                epoch: entry.epoch,
+                terms: entry.terms,
+                controllerSet: controllerSet,
+                proposalsOver: snapshot.proposalsOver
+            )
+            return (entry, LeaseAnswer(application: application, assignment: snapshot.assignment, grant: grant))
+        }
+    }
+}
+
+extension LedgerEntry {
+    /// Whether a grant of this process is alive and its guardian not fenced since.
+    fileprivate func holdsGrant(at now: Instant) -> Bool {
+        grantedAt + terms.ttl > now && fencedSince <= report
+    }
+}

@@ -1,0 +1,185 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+/// Everything one controller decides: it watches, grants and votes; as leader it also proposes, commits and recovers.
+///
+/// The decisions are taken in four rooms (``Layer``). This type only knows which event goes to which room, and in which order.
+package struct ControllerMachine: Sendable {
+    /// After a look that came to nothing, the next ones would find nothing either.
+    struct Idle: Sendable {
+        /// Unless something happens before.
+        var until: Instant
+        var excusesSilence: Bool
+    }
+
+    /// The outermost room, which holds the others.
+    private(set) var layers: AdminRequests
+    /// `nil` while something may come of the next look.
+    private(set) var idle: Idle?
+
+    /// Begins with what the first transaction of this process returned, the fold of the journal, and a moment after that
+    /// transaction was answered.
+    package init(
+        settings: ControllerSettings,
+        registration: LeaseRegistration,
+        snapshot: CoordinationSnapshot,
+        cluster: ClusterState,
+        startedAt: Instant
+    ) {
+        layers = AdminRequests(ControllerContext(settings, registration, snapshot, cluster, startedAt: startedAt))
+    }
+
+    package mutating func handle(_ event: Event, at now: Moment) -> Outcome {
+        layers.context.beginEvent(at: now)
+        if !event.isRoutine { idle = nil }
+        route(event)
+        layers.recordKeys()
+        let outcome = layers.context.outcome
+        if let due = layers.context.looksAgainAt, let until = idle?.until { idle?.until = min(until, due) }
+        if !outcome.records.isEmpty || idle.map({ $0.until <= now.instant }) == true { idle = nil }
+        return outcome
+    }
+
+    private mutating func route(_ event: Event) {
+        switch event {
+        case .boardChanged(let snapshot):
+            monitoring(.boardChanged(snapshot))
+            if isLeader { decide() }
+        case .electionWon(let term):
+            monitoring(.electionWon(term))
+            recovery(.electionWon)
+            alerting(.electionWon)
+        case .leadershipLost(let cluster):
+            monitoring(.leadershipLost(cluster))
+            recovery(.leadershipLost)
+            alerting(.leadershipLost)
+        case .turnSeen(let application, let rota, let turn, let failure):
+            monitoring(.rotaRead(application, rota, turn, failure: failure))
+            alerting(.rotaRead(application, rota, turn, failure: failure))
+        case .ticked: look()
+
+        case .followed(let records): monitoring(.followed(records))
+        case .refolded(let cluster): monitoring(.refolded(cluster))
+        case .agentConnected(let agent, let region): monitoring(.agentConnected(agent, region))
+        case .agentDisconnected(let agent): monitoring(.agentDisconnected(agent))
+        case .agentSaid(let agent, let region, let message): monitoring(.agentSaid(agent, region, message))
+        case .leaseStoreAnswered(let application, let answer): monitoring(.leaseStoreAnswered(application, answer))
+        case .storeAnswered(let age): monitoring(.storeAnswered(ago: age))
+        case .storeFailed(let reason): monitoring(.storeFailed(reason))
+        case .storeProbed(let probe): monitoring(.storeProbed(probe))
+        case .stopOrdered: monitoring(.stopOrdered)
+        case .left(let isStored): monitoring(.left(isStored: isStored))
+        case .forgotten: monitoring(.forgotten)
+        case .dnsClockMeasured(let task, let reading): monitoring(.dnsClockMeasured(task, reading))
+        case .dnsNeighboursSeen(let task, let neighbours): monitoring(.dnsNeighboursSeen(task, neighbours))
+        case .channelTried(let application, let channel, let failure):
+            monitoring(.channelTried(application, channel, failure: failure))
+
+        case .notificationEnded(let pending, let failure): alerting(.notificationEnded(pending, failure: failure))
+        case .notifiedWithoutQuorum(let pending, let failure):
+            alerting(.notifiedWithoutQuorum(pending, failure: failure))
+        case .acknowledgementsSeen(let page, let seen, let failure):
+            alerting(.acknowledgementsSeen(page, seen, failure: failure))
+        case .acknowledgedByLink(let acknowledgement): alerting(.acknowledgedByLink(acknowledgement))
+        case .storeTidied(let failure): alerting(.storeTidied(failure: failure))
+        case .certificateShown(let peer, let trouble): alerting(.certificateShown(peer, trouble))
+
+        case .stepEnded(let key, let result): recovery(.stepEnded(key, result))
+        case .stepInspected(let key, let inspection): recovery(.stepInspected(key, inspection))
+        case .dnsSeen(let task, let sight, let isAfterRepair):
+            recovery(.dnsSeen(task, sight, isAfterRepair: isAfterRepair))
+        case .dnsAdopted(let request, let name, let adoption, let failure):
+            recovery(.dnsAdopted(request, by: name, adoption, failure: failure))
+
+        case .asked(let request, let name, let command, let key):
+            layers.handle(.asked(request, by: name, command, key: key))
+        case .planOffered(let request, let name, let offer, let key):
+            layers.handle(.planOffered(request, by: name, offer, key: key))
+        }
+    }
+
+    /// What it finds is handed on to the rooms above it.
+    private mutating func monitoring(_ event: Monitoring.Event) {
+        for finding in layers.tell(monitoring: event) {
+            alerting(.found(finding))
+            recovery(.found(finding))
+        }
+    }
+
+    private mutating func alerting(_ event: Alerting.Event) { layers.tell(alerting: event) }
+    private mutating func recovery(_ event: Recovery.Event) { layers.tell(recovery: event) }
+
+    // MARK: Time
+
+    private mutating func look() {
+        let now = layers.now.instant
+        if let idle, now < idle.until { return monitoring(.idled(excusesSilence: idle.excusesSilence)) }
+        review()
+        let outcome = layers.context.outcome
+        idle = nil
+        guard outcome.records.isEmpty, outcome.immediate.isEmpty, outcome.afterCommit.isEmpty else { return }
+        // The deadlines of thousands of agents are asked for last.
+        let due = min(layers.context.looksAgainAt ?? layers.latestDue, layers.recovery.nextDue, layers.alerting.nextDue)
+        guard due > now else { return }
+        idle = Idle(
+            until: min(due, layers.monitoring.nextDue),
+            excusesSilence: layers.monitoring.excusesSilence(at: now)
+        )
+    }
+
+    private mutating func review() {
+        alerting(.lookBegan)
+        monitoring(.ticked(publishing: layers.alerting.linkAcknowledgements))
+        alerting(.ticked)
+        guard isLeader else { return }
+        decide()
+        alerting(.leaderTicked)
+        recovery(.leaderTicked)
+        monitoring(.lookEnded)
+    }
+
+    /// What a leader decides as soon as the board or the time may allow it.
+    private mutating func decide() {
+        monitoring(.decisionsBegan)
+        for pair in layers.monitoring.verdicts.judges.keys { monitoring(.verdictIsDue(pair)) }
+        recovery(.verdictsRecorded)
+        alerting(.decisionsEnded)
+    }
+}
+
+// What the shell may ask between events. The rooms say what each means.
+extension ControllerMachine {
+    package var settings: ControllerSettings { layers.settings }
+    package var snapshot: CoordinationSnapshot { layers.snapshot }
+    package var cluster: ClusterState { layers.cluster }
+    package var term: Term? { layers.context.term }
+    package var isLeader: Bool { layers.isLeader }
+    package var isHandedOver: Bool { layers.monitoring.isHandedOver }
+    package var needed: [String] { layers.monitoring.needed }
+    package var measures: Metrics { layers.measures }
+    package static var measuresBeforeStart: Metrics { Metrics(isConfirmed: false, isLeader: false) }
+    package var leadsForCertain: Bool { layers.isLeader && layers.isConfirmed }
+
+    package func admission(
+        of command: OperatorCommand,
+        by name: OperatorName,
+        may role: OperatorRole,
+        showing digest: String?,
+        at now: Moment
+    ) -> Access.Admission {
+        layers.admission(of: command, by: name, may: role, showing: digest, at: now)
+    }
+    package func missingToBeReady(at now: Moment) -> [String] { layers.monitoring.missingToBeReady(at: now) }
+    package func lintFacts(for application: ApplicationID?) -> LintFacts {
+        layers.monitoring.lintFacts(for: application)
+    }
+    package func briefed(_ pending: PendingNotification) -> Notification { layers.briefed(pending) }
+    package func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [String] {
+        layers.briefingBehindLink(to: id, on: channel)
+    }
+    package func reader(of channel: ChannelID) -> OperatorName? { layers.alerting.reader(of: channel) }
+    package func linkedIncident(_ id: IncidentID, on channel: ChannelID, at now: Timestamp) -> LinkedIncident? {
+        layers.alerting.linkedIncident(id, on: channel, at: now)
+    }
+}

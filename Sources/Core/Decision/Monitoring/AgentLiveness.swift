@@ -1,0 +1,110 @@
+import Domain
+
+/// When an agent was heard, and why not now.
+///
+/// Looks ask this of thousands of agents. These are plain numbers: reading them copies nothing else of the agent.
+package struct AgentLiveness: Hashable, Sendable {
+    /// When its last report came, or since when this controller has been waiting for the first.
+    package internal(set) var heardAt: Instant
+    package internal(set) var hasReported = false
+    /// Until then this controller heard only its own region: silence in that time proves nothing about this agent.
+    package internal(set) var deafUntil = Instant.boot
+    /// The end of an announced absence.
+    package internal(set) var awayUntil: Instant?
+    package internal(set) var isDrained = false
+    /// Since when it looks at other regions for all agents of its own, so that its view of them counts; `nil` if it does not.
+    var observerSince: Instant? = Instant.boot
+    var isObserver: Bool { observerSince != nil }
+    /// All its results about other regions are fresh, as those of observers are.
+    var looksOutside = false
+
+    /// Whether it is expected to report: enrolled, not drained, and heard within a day (safety contract, 3.3).
+    func isExpected(at now: Instant) -> Bool { !isDrained && heardAt + Self.forgottenAfter > now }
+
+    /// Whether it is silent, and neither an announced absence nor this controller's own trouble explains that.
+    func isMissing(after silence: Duration, at now: Instant) -> Bool {
+        isUnheard(for: silence, at: now) && deafUntil + silence <= now
+    }
+
+    /// Whether it is silent, for any reason; not during an announced absence.
+    func isUnheard(for silence: Duration, at now: Instant) -> Bool {
+        if let awayUntil, awayUntil > now { return false }
+        return heardAt + silence <= now
+    }
+
+    /// When the first report did not come that should have: not before the end of an announced absence, or of this controller's
+    /// own trouble.
+    func missingSince(every period: Duration) -> Instant { max(max(heardAt, deafUntil) + period, awayUntil ?? .boot) }
+
+    /// Whether its last report is fresh enough to count. During an announced absence an agent is not missing, but its earlier reports
+    /// prove nothing.
+    func isHeard(within silence: Duration, at now: Instant) -> Bool { hasReported && heardAt + silence > now }
+
+    /// Whether it counts as heard until then.
+    func isWell(until end: Instant, silence: Duration) -> Bool {
+        heardAt + silence > end && awayUntil == nil
+    }
+
+    /// When time alone next changes what it says.
+    func nextChange(after silences: [Duration], from now: Instant) -> Instant? {
+        var next: Instant?
+        func note(_ due: Instant) { if due > now { next = min(next ?? due, due) } }
+        for silence in silences {
+            note(heardAt + silence)
+            note(deafUntil + silence)
+        }
+        note(heardAt + Self.forgottenAfter)
+        if let awayUntil { note(awayUntil) }
+        return next
+    }
+
+    /// An expected agent that was silent for a day counts as removed.
+    static let forgottenAfter = Duration.seconds(24 * 3600)
+}
+
+extension AgentView {
+    package var heardAt: Instant { pulse.heardAt }
+    package var hasReported: Bool { pulse.hasReported }
+    package internal(set) var deafUntil: Instant {
+        get { pulse.deafUntil }
+        set { pulse.deafUntil = newValue }
+    }
+
+    package func isExpected(at now: Instant) -> Bool { pulse.isExpected(at: now) }
+    package func isMissing(after silence: Duration, at now: Instant) -> Bool {
+        pulse.isMissing(after: silence, at: now)
+    }
+    func isUnheard(for silence: Duration, at now: Instant) -> Bool { pulse.isUnheard(for: silence, at: now) }
+    package func isHeard(within silence: Duration, at now: Instant) -> Bool { pulse.isHeard(within: silence, at: now) }
+}
+
+/// When the latest reports of one agent process came.
+///
+/// A report may be under way for long, so its arrival tells little about when it was sent. But if it refers to the answer to an
+/// earlier report, it was sent after that one had arrived.
+struct ReportArrivals: Hashable, Sendable {
+    private struct Arrival: Hashable, Sendable {
+        var number: ReportNumber
+        var at: Instant
+    }
+
+    private var process: ProcessNumber?
+    private var arrivals: [Arrival] = []
+
+    /// A moment before the report was sent, on the clock of the asking controller; `nil` while none is known.
+    func moment(before report: AgentReport, as controller: ControllerID) -> Instant? {
+        guard report.process == process, let answered = report.leases.compactMap({ $0.held[controller] }).max() else {
+            return nil
+        }
+        return arrivals.last { $0.number == answered }?.at
+    }
+
+    mutating func note(_ report: AgentReport, at now: Instant) {
+        if report.process != process { (process, arrivals) = (report.process, []) }
+        arrivals.append(Arrival(number: report.number, at: now))
+        if arrivals.count > Self.most { arrivals.removeFirst() }
+    }
+
+    /// A lease lasts for a few reports only.
+    private static let most = 64
+}

@@ -1,0 +1,320 @@
+import Domain
+import Runbook
+
+/// The agents that this controller knows, as it last heard them.
+struct KnownAgents: Sendable {
+    private var views: SortedDictionary<AgentID, AgentView> = [:]
+    /// Where each region's agents stand among all, in order.
+    private var places: [RegionID: [Int]] = [:]
+    private var observers = Observers()
+    private var owners = HookOwners()
+    private var withGaps: Set<AgentID> = []
+
+    /// In the order of their names.
+    var values: [AgentView] { views.values }
+    subscript(agent: AgentID) -> AgentView? { views[agent] }
+    /// Those that fit. Looks go through thousands: the others are not copied.
+    func all(where fits: (AgentView) -> Bool) -> [AgentView] {
+        let all = values
+        return all.indices.filter { fits(all[$0]) }.map { all[$0] }
+    }
+
+    /// Those of some regions, in the order of their names. What is done for each application must not go through the agents of others.
+    func all(in regions: [RegionID]) -> [AgentView] {
+        let (all, own) = (values, regions.unique.compactMap { places[$0] })
+        guard own.count < places.count else { return all }
+        return (own.count == 1 ? own[0] : own.joined().sorted()).map { all[$0] }
+    }
+
+    func all(in region: RegionID, where fits: (AgentView) -> Bool) -> [AgentView] {
+        let all = values
+        return places[region, default: []].filter { fits(all[$0]) }.map { all[$0] }
+    }
+
+    /// Those that have said that clients can get around one of their fences, in any region.
+    var allWithGaps: [AgentView] { withGaps.sorted().compactMap { views[$0] } }
+
+    /// The first by name outside of those regions that fits.
+    func first(outside regions: [RegionID], where fits: (AgentLiveness) -> Bool) -> AgentView? {
+        let all = values
+        let firsts = places.filter { !regions.contains($0.key) }.compactMap { $0.value.first { fits(all[$0].pulse) } }
+        return firsts.min().map { all[$0] }
+    }
+
+    mutating func add(_ view: AgentView) {
+        let older = views[view.id]
+        if let older { owners.remove(older) }
+        var view = view
+        observers.admit(&view)
+        views[view.id] = view
+        guard let place = views.index(of: view.id) else { return }
+        if let older {
+            places[older.region]?.removeAll { $0 == place }
+        } else {
+            places = places.mapValues { $0.map { $0 < place ? $0 : $0 + 1 } }
+        }
+        let before = places[view.region]?.count { $0 < place } ?? 0
+        places[view.region, default: []].insert(place, at: before)
+    }
+
+    mutating func disconnect(_ agent: AgentID) { changeConnection(agent) { $0.isConnected = false } }
+
+    /// Whether a connected agent of the region has the hook.
+    func has(_ hook: HookName, in region: RegionID) -> Bool { owners.have(hook, in: region) }
+
+    /// What the journal says of them.
+    mutating func note(_ enrolled: [AgentID: EnrolledAgent]) {
+        views.changeAll { agent, view in
+            let known = enrolled[agent]
+            view.isEnrolled = known?.region == view.region
+            if let known { view.isDrained = known.isDrained }
+        }
+    }
+
+    /// When time alone changes what is known of those that may not count as heard until `end`.
+    func dues(after silences: Set<Duration>, from now: Instant, until end: Instant) -> [Instant] {
+        let (known, shortest, silences) = (values, silences.min() ?? .zero, Array(silences))
+        return known.indices.compactMap { index in
+            let pulse = known[index].pulse
+            return pulse.isWell(until: end, silence: shortest) ? nil : pulse.nextChange(after: silences, from: now)
+        } + [observers.dueAt]
+    }
+
+    /// Results under plans before this one prove nothing. Agents of other regions have none, unless an earlier plan had their region.
+    mutating func forgetChecks(of plan: Plan, before assignment: UInt64) {
+        views.changeAll { _, view in
+            guard plan.region(view.region) != nil || view.hasRunChecks(of: plan.application) else { return }
+            view.forgetChecks(of: plan.application, before: assignment)
+        }
+    }
+
+    mutating func chooseObservers(silentFor patience: Duration, at now: Instant) {
+        for agent in observers.choose(among: values, silentFor: patience, at: now) {
+            views.change(agent) { $0.pulse.observerSince = $0.pulse.isObserver ? nil : now }
+        }
+    }
+
+    /// How often the agent has to look at other regions: every so many times.
+    func outsideTurns(of agent: AgentView) -> Int { agent.pulse.isObserver ? 1 : observers.turns(in: agent.region) }
+
+    /// The silence of all agents was this controller's own trouble.
+    mutating func excuseSilence(at now: Instant) { views.changeAll { _, view in view.deafUntil = now } }
+
+    @discardableResult
+    fileprivate mutating func change<Result>(_ agent: AgentID, _ change: (inout AgentView) -> Result) -> Result? {
+        views.change(agent, change)
+    }
+
+    /// Changes whether it is connected, or what it has.
+    fileprivate mutating func changeConnection(_ agent: AgentID, _ change: (inout AgentView) -> Void) {
+        if let view = views[agent] { owners.remove(view) }
+        views.change(agent, change)
+        guard let view = views[agent] else { return }
+        owners.add(view)
+        if view.hello?.fences.contains(where: { $0.gap != nil }) == true {
+            withGaps.insert(agent)
+        } else {
+            withGaps.remove(agent)
+        }
+    }
+}
+
+/// How many connected agents of a region have each hook. With thousands of agents, a question must not go through all of them.
+private struct HookOwners: Sendable {
+    private struct Place: Hashable {
+        var hook: HookName
+        var region: RegionID
+    }
+
+    private var counts: [Place: Int] = [:]
+
+    func have(_ hook: HookName, in region: RegionID) -> Bool {
+        counts[Place(hook: hook, region: region), default: 0] > 0
+    }
+    mutating func add(_ view: AgentView) { count(view, by: 1) }
+    mutating func remove(_ view: AgentView) { count(view, by: -1) }
+
+    private mutating func count(_ view: AgentView, by difference: Int) {
+        guard view.isConnected else { return }
+        for hook in view.hello?.hooks ?? [] { counts[Place(hook: hook, region: view.region), default: 0] += difference }
+    }
+}
+
+// Their connections, their reports and the answers to them.
+extension Monitoring {
+    mutating func connect(_ agent: AgentID, of region: RegionID) {
+        if agents[agent]?.region != region {
+            agents.add(newView(of: agent, in: region, waitingSince: now.instant))
+        }
+        agents.changeConnection(agent) { $0.isConnected = true }
+    }
+
+    /// Thousands may come at once: the transactions of other decisions must not wait behind one for each of them.
+    mutating func enrolNewcomers() {
+        // What else is decided has the transaction for itself.
+        guard context.outcome.records.isEmpty else { return }
+        for agent in agents.all(where: \.isNewcomer).prefix(Self.mostEnrolledAtOnce) {
+            record(.agent(.enrolled(agent: agent.id, region: agent.region)))
+            agents.change(agent.id) { $0.isEnrolled = true }
+        }
+    }
+
+    /// So that what else is decided soon has its turn.
+    private static var mostEnrolledAtOnce: Int { 50 }
+
+    mutating func hear(_ message: AgentMessage, from agent: AgentID, of region: RegionID) -> [Finding] {
+        guard agents[agent]?.region == region else { return [] }
+        switch message {
+        case .hello(let hello):
+            _ = noteWrittenDatabases(of: agent)
+            var isDouble = false
+            agents.changeConnection(agent) { isDouble = $0.take(hello, at: context.now.instant) }
+            return (isDouble ? [.twoHosts(agent)] : []) + noteWrittenDatabases(of: agent) + [.agentGreeted(agent)]
+        case .report(let report): return take(report, from: agent)
+        case .hookOutput(let output): return [.hookPrinted(output)]
+        case .hookStatus(let status): return [.hookAnswered(status, from: agent)]
+        case .bye(let farewell):
+            let end = now.instant + min(farewell.backWithin, Self.longestAbsence)
+            agents.change(agent) { $0.awayUntil = end }
+            return []
+        }
+    }
+
+    /// A stop for an upgrade takes less; for more, the agent is drained.
+    private static var longestAbsence: Duration { .seconds(300) }
+
+    private mutating func take(_ report: AgentReport, from agent: AgentID) -> [Finding] {
+        let applications = cluster.applications
+        let (silence, now) = (verdicts.shortestSilence, now)
+        let told = agents.change(agent) { view in
+            let (older, wasMissed) = (view.report, view.isMissed(after: silence, at: now.instant))
+            let isNews = view.take(report, as: context.settings.id, at: now.instant) { check in
+                applications.index(of: check.application).map { applications.values[$0].plan.isFresh(check) } ?? false
+            }
+            return (older: older, isNews: isNews || wasMissed || !report.claimsTheSame(as: older))
+        }
+        guard let told, let view = agents[agent] else { return [] }
+        if told.isNews { lookAgain() }
+        let leases = Set(report.leases.map(\.application)).sorted().compactMap { answer(report, of: view, for: $0) }
+        let ack = ReportAck(
+            process: report.process,
+            number: report.number,
+            reportEvery: reportEvery,
+            leases: leases,
+            outsideTurns: agents.outsideTurns(of: view)
+        )
+        emitNow(.send(.ack(ack), to: agent))
+        let isNews = told.older?.assignmentVersion != report.assignmentVersion
+        let isCut = isNews && view.mayHaveMoreChecks(than: report)
+        let isOld = report.assignmentVersion != assignmentVersion
+        if isCut || isOld && !mayGetChecksOfOthers(view, at: now.instant) { assignChecks(to: view) }
+        return (report.host.fencesFoundOpen.isEmpty ? [] : [.fencesFoundOpen(agent, before: told.older)])
+            + (told.older == nil ? [.firstReport(agent)] : [])
+    }
+
+    /// The leader knows plans whose commit is under way. If the commit fails, results of the new checks would count for the old plan.
+    /// So only checks of stored plans are assigned.
+    private mutating func assignChecks(to agent: AgentView) {
+        let effect = ControllerEffect.send(.assignment(assignment(for: agent)), to: agent.id)
+        if isLeader { emit(effect) } else { emitNow(effect) }
+    }
+}
+
+extension AgentView {
+    /// Whether any report of this agent is news, because it was missing or away. To be asked before the report is taken.
+    fileprivate func isMissed(after silence: Duration, at now: Instant) -> Bool {
+        !hasReported || awayUntil != nil || heardAt + silence <= now
+    }
+
+    /// Whether an older controller may have assigned only as many checks as it knows.
+    fileprivate func mayHaveMoreChecks(than report: AgentReport) -> Bool {
+        report.checks.count == AgentReport.guaranteedChecks && (hello?.mostChecks ?? 0) > report.checks.count
+    }
+
+    /// Whether it can keep the bound that the plan asks for.
+    func hasSoundFence(for plan: Plan) -> Bool {
+        guard let fence = hello?.fences.first(where: { $0.application == plan.application }) else { return false }
+        return fence.defect == nil && fence.bound <= plan.detection.lease.fenceTimeout
+    }
+}
+
+extension Monitoring {
+    /// Those of the plan's regions: no others run its checks and steps.
+    func agents(of plan: Plan) -> [AgentView] { agents.all(in: plan.regions.map(\.id)) }
+
+    /// Whether agents of the region are connected that are not enrolled yet.
+    func hasNewcomers(in region: RegionID) -> Bool { !agents.all(in: region, where: \.isNewcomer).isEmpty }
+
+    /// An agent of which nothing has been heard, and whose results count from the present plans on.
+    func newView(of agent: AgentID, in region: RegionID, waitingSince now: Instant) -> AgentView {
+        var view = AgentView(id: agent, region: region, waitingSince: now)
+        view.returnsBy = context.startedAt + AgentHello.longestReturn
+        view.isEnrolled = cluster.agents[agent]?.region == region
+        view.isDrained = view.isEnrolled && cluster.agents[agent]?.isDrained == true
+        // Thousands may come at once: the states are not copied.
+        let (names, states) = (cluster.applications.keys, cluster.applications.values)
+        for index in states.indices where states[index].plan.regions.contains(where: { $0.id == region }) {
+            view.forgetChecks(of: names[index], before: cluster.assignmentVersion(at: states[index].planPosition))
+        }
+        return view
+    }
+}
+
+extension AgentReport {
+    /// A guardian that knows a later epoch may prevent grants; one that has no grant to spare, or whose fence has closed, may cause a page.
+    fileprivate func claimsTheSame(as older: AgentReport?) -> Bool {
+        guard let older, leases.count == older.leases.count else { return false }
+        return zip(leases, older.leases).allSatisfy {
+            $0.highestEpoch == $1.highestEpoch && $0.margin == $1.margin && $0.closings?.count == $1.closings?.count
+        }
+    }
+}
+
+extension Monitoring {
+    /// What the agents in a plan's regions have for its runbooks.
+    func equipment(for plan: Plan) -> LintFacts {
+        let own = facts(of: agents(of: plan), for: plan.application)
+        // That they have nothing is known as soon as any agent is.
+        return LintFacts(agents: own ?? (agents.values.contains { $0.hello != nil && !$0.isDrained } ? [] : nil))
+    }
+
+    private func facts(of agents: [AgentView], for application: ApplicationID?) -> [LintFacts.Agent]? {
+        let plan = application.flatMap { cluster.applications[$0]?.plan }
+        let known = agents.filter { $0.hello != nil && !$0.isDrained }.map { agent in
+            LintFacts.Agent(
+                id: agent.id,
+                region: agent.region,
+                hooks: plan.flatMap { hooks(of: agent, for: $0) } ?? agent.hello?.hooks ?? [],
+                fence: agent.hello?.fences.first { $0.application == application },
+                fencesWithoutPlan: (agent.hello?.fences ?? []).map(\.application).filter {
+                    cluster.applications.index(of: $0) == nil
+                },
+                hookDefects: agent.hello?.hookDefects ?? [:],
+                mostChecks: agent.hello?.mostChecks ?? AgentReport.mostChecks,
+                databases: application.map { databases(of: $0, on: agent) } ?? []
+            )
+        }
+        return known.isEmpty ? nil : known
+    }
+
+    /// The facts that this controller knows for the lint of a plan.
+    func lintFacts(for application: ApplicationID?) -> LintFacts {
+        var facts = LintFacts(agents: facts(of: agents.values, for: application), controllers: knownControllers)
+        for agent in agents.values where agent.isEnrolled && !agent.isDrained && agent.hello == nil {
+            facts.silentAgents[agent.region, default: 0] += 1
+        }
+        for (name, state) in cluster.applications where name != application {
+            for region in state.plan.regions {
+                facts.checksOfOthers[region.id, default: 0] += state.plan.checksRun(in: region.id)
+            }
+        }
+        return facts
+    }
+
+    /// Where all controllers stand; `nil` while one of them has never registered.
+    private var knownControllers: [ControllerID: RegionID]? {
+        let members = snapshot.controllerSet.members
+        let known = members.compactMap { id in snapshot.places[id].map { (id, $0.region) } }
+        return known.count == members.count ? Dictionary(uniqueKeysWithValues: known) : nil
+    }
+}

@@ -1,0 +1,64 @@
+import Domain
+
+// Point-in-time recovery ends with a move to a server that archives no WAL. That stops no move, so operators are warned.
+extension Monitoring {
+    /// Where the active region has stopped archiving WAL, and where the target would not go on with it.
+    func archivingWarnings(of state: ApplicationState, movingTo target: RegionID?) -> [String] {
+        let active = state.assignment.region
+        let atTarget = state.plan.gauges(of: .replicationLag).compactMap { check -> String? in
+            guard let target, let own = archiving(by: check, in: active, state), own.isWanted,
+                let defect = archiving(by: check, in: target, state)?.defect
+            else { return nil }
+            return "\(check.subject) archives WAL in \(active), but would not in \(target): \(defect)"
+        }
+        return archivingLapses(of: state) + atTarget
+    }
+
+    /// Databases of the active region that archive no WAL, although they are set up to or their predecessors did.
+    func archivingLapses(of state: ApplicationState) -> [String] {
+        let active = state.assignment.region
+        return state.plan.gauges(of: .replicationLag).compactMap { check in
+            guard let own = archiving(by: check, in: active, state), let defect = own.defect else { return nil }
+            let gauge = ReplicationView.Gauge(application: state.plan.application, check: check.id)
+            let isElsewhere = state.plan.targets(from: active).contains { region in
+                archiving(by: check, in: region, state)?.isWanted == true || archivedLately(gauge, in: region)
+            }
+            guard own.isWanted || isElsewhere else { return nil }
+            return "\(check.subject) archives no WAL in \(active), where \(state.plan.application) is active: \(defect)"
+        }
+    }
+
+    /// Only the agent on the server's host can find that a program is missing, so a defect counts first.
+    private func archiving(by check: CheckDefinition, in region: RegionID, _ state: ApplicationState) -> WALArchiving? {
+        let gauge = ReplicationView.Gauge(application: state.plan.application, check: check.id)
+        let heard = agents.all(in: region) { $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant) }
+        let seen = heard.compactMap { $0.report(of: gauge)?.latest.archiving }
+        return seen.first { $0 != .on } ?? seen.first
+    }
+
+    /// A rejoin replaces the `ALTER SYSTEM` settings of an old primary, so its present ones may not show it any more.
+    private func archivedLately(_ gauge: ReplicationView.Gauge, in region: RegionID) -> Bool {
+        agents.all(in: [region]).contains { agent in
+            agent.replication.writers[gauge].map {
+                $0.archiving?.isWanted == true && now.instant - $0.seenAt < Self.archivingRememberedFor
+            } ?? false
+        }
+    }
+
+    /// Operators may have turned it off on purpose.
+    private static var archivingRememberedFor: Duration { .day }
+}
+
+extension WALArchiving {
+    /// Whether someone has set it up.
+    fileprivate var isWanted: Bool {
+        switch self {
+        case .on, .failing, .missingProgram: true
+        case .off, .noCommand: false
+        }
+    }
+}
+
+extension CheckDefinition {
+    fileprivate var subject: String { with["database"]?.scalarText.map { "database \($0)" } ?? "the database of \(id)" }
+}

@@ -1,0 +1,131 @@
+import Domain
+import Runbook
+
+/// The checks that agents have to run, rendered once for each region and state of the plans: thousands of agents ask at once.
+struct Assignments: Sendable {
+    fileprivate struct Part {
+        var check: AssignedCheck
+        /// What shows that an agent has what the check looks at, where not every agent has it.
+        var hook: HookName?
+    }
+
+    private var version: UInt64?
+    private var parts: [RegionID: [Part]] = [:]
+    /// The shortest that any plan asks for.
+    private(set) var reportEvery = Detection().reportEvery
+
+    /// Another state of the plans may have the same version: that of a plan whose commit failed.
+    mutating func forget() { version = nil }
+
+    fileprivate mutating func follow(_ cluster: ClusterState) {
+        let newest = cluster.assignmentVersion(at: cluster.plansPosition)
+        guard newest != version else { return }
+        (version, parts) = (newest, [:])
+        let periods = cluster.applications.values.map(\.plan.detection.reportEvery)
+        reportEvery = periods.min() ?? Detection().reportEvery
+    }
+
+    fileprivate mutating func parts(for region: RegionID, _ render: () -> [Part]) -> [Part] {
+        if let known = parts[region] { return known }
+        let rendered = render()
+        parts[region] = rendered
+        return rendered
+    }
+}
+
+extension Monitoring {
+    var assignmentVersion: UInt64 { cluster.assignmentVersion(at: cluster.plansPosition) }
+
+    /// An agent that is silent for longer looks at no other region for others.
+    var observerPatience: Duration { Observers.patience(reportEvery: assignments.reportEvery) }
+
+    /// How often agents are to report.
+    var reportEvery: Duration {
+        mutating get {
+            assignments.follow(cluster)
+            return assignments.reportEvery
+        }
+    }
+
+    private mutating func parts(for region: RegionID) -> [Assignments.Part] {
+        assignments.follow(cluster)
+        let applications = cluster.applications.values
+        return assignments.parts(for: region) {
+            applications.flatMap { $0.plan.assignedChecks(for: region, version: $0.planVersion) }
+                .map { Assignments.Part(check: $0, hook: $0.uses.kind?.ownersHook($0.with)) }
+        }
+    }
+
+    /// Whether the agent would now get a check that another one of its region is to run. Just after this controller's start, the one that
+    /// has the database may not have connected yet.
+    mutating func mayGetChecksOfOthers(_ agent: AgentView, at now: Instant) -> Bool {
+        guard now < context.startedAt + AgentHello.longestReturn else { return false }
+        return parts(for: agent.region).contains { part in
+            part.hook.map { agent.hello?.hooks.contains($0) != true && !agents.has($0, in: agent.region) } ?? false
+        }
+    }
+
+    /// The checks that an agent has to run: local ones of its own region, vantage ones of all others.
+    mutating func assignment(for agent: AgentView) -> CheckAssignment {
+        let parts = parts(for: agent.region)
+        let own = parts.filter { part in
+            part.hook.map { !isForOthers($0, of: part.check.application, than: agent) } ?? true
+        }
+        let most = agent.hello?.mostChecks ?? AgentReport.guaranteedChecks
+        return CheckAssignment(
+            version: assignmentVersion,
+            reportEvery: reportEvery,
+            checks: own.prefix(most).map(\.check)
+        )
+    }
+
+    /// Whether a check looks at something that this agent does not have but another one of its region has. If no agent has it, it concerns
+    /// them all: people must learn that it is not checked.
+    func isForOthers(_ check: CheckDefinition, of application: ApplicationID, than agent: AgentView) -> Bool {
+        check.uses.kind?.ownersHook(check.with).map { isForOthers($0, of: application, than: agent) } ?? false
+    }
+
+    private func isForOthers(_ hook: HookName, of application: ApplicationID, than agent: AgentView) -> Bool {
+        guard agents.has(hook, in: agent.region), let plan = cluster.applications[application]?.plan else {
+            return false
+        }
+        return hooks(of: agent, for: plan)?.contains(hook) != true
+    }
+}
+
+extension Plan {
+    /// A check whose parameters name an endpoint that a region does not have is not run against that region.
+    func assignedChecks(for region: RegionID, version: PlanVersion) -> [AssignedCheck] {
+        guard self.region(region) != nil else { return [] }
+        return regions.flatMap { subject -> [AssignedCheck] in
+            let isOwn = subject.id == region
+            // The application is not in a witness, which so has nothing of its own to look at.
+            guard !isOwn || subject.role != .witness else { return [] }
+            return checks.filter { $0.from.contains(isOwn ? .local : .vantage) }
+                .compactMap { $0.assigned(about: subject, of: application, version: version) }
+        }
+    }
+}
+
+extension CheckDefinition {
+    fileprivate func assigned(
+        about subject: PlannedRegion,
+        of application: ApplicationID,
+        version: PlanVersion
+    ) -> AssignedCheck? {
+        let scope = TemplateScope(application: application, checkOf: subject)
+        guard let parameters = try? with.rendered(in: scope) else { return nil }
+        return AssignedCheck(
+            application: application,
+            check: id,
+            subject: subject.id,
+            planVersion: version,
+            uses: uses,
+            with: parameters,
+            every: every,
+            timeout: timeout,
+            downAfter: downAfter,
+            upAfter: upAfter
+        )
+    }
+}

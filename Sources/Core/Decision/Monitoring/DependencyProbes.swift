@@ -1,0 +1,201 @@
+import Domain
+
+// Any controller may lead in the next failover, so each tries regularly what it would need, and publishes failures beside its verdicts.
+extension Monitoring {
+    mutating func tryWhatFailoversNeed() {
+        for need in needs.takeDue(in: cluster, at: now.instant) {
+            switch need {
+            case .dns(let application, let id):
+                guard let state = cluster.applications[application], let group = state.plan.dnsGroup(id) else {
+                    continue
+                }
+                emitNow(.measureDNSClock(state.dnsTask(for: group)))
+            case .channel(let application, let id):
+                guard let channel = channel(id, of: application) else { continue }
+                emitNow(.tryChannel(application, channel))
+            case .rota(let application):
+                guard let communications = cluster.applications[application]?.plan.communications,
+                    let rota = communications.onCall
+                else { continue }
+                emitNow(.readRota(application, rota, communications.contacts))
+            }
+        }
+    }
+
+    mutating func noteClock(_ reading: DNSClockReading, of task: DNSTask) {
+        guard cluster.applications[task.application]?.plan.dnsGroup(task.group.id) == task.group else { return }
+        let need = DependencyProbes.Need.dns(task.application, task.group.id)
+        needs.note(reading.finding, of: need, at: now.instant)
+    }
+
+    mutating func noteRead(_ turn: Turn?, by rota: Rota, of application: ApplicationID, failure: DeliveryFailure?) {
+        guard let communications = cluster.applications[application]?.plan.communications,
+            communications.onCall == rota
+        else { return }
+        let need = DependencyProbes.Need.rota(application)
+        let unreachable = turn?.contacts.first { communications.channel(to: $0.rawValue) == nil }
+        let finding: DependencyProbes.Finding =
+            if let failure { failure.mayRetry ? .silent(failure.reason) : .fails(failure.reason) } else {
+                unreachable.map { .fails("\($0) is on call and cannot be paged: add email or channel to the contact") }
+                    ?? .works
+            }
+        needs.note(finding, of: need, at: now.instant)
+        if let end = turn?.until { needs.hasten(need, to: now.instant + max(end - now.wall, .zero)) }
+    }
+
+    mutating func noteTried(_ channel: Channel, of application: ApplicationID, failure: String?) {
+        guard self.channel(channel.id, of: application) == channel else { return }
+        let finding = failure.map { DependencyProbes.Finding.fails($0) } ?? .works
+        needs.note(finding, of: .channel(application, channel.id), at: now.instant)
+    }
+
+    fileprivate func channel(_ id: ChannelID?, of application: ApplicationID) -> Channel? {
+        cluster.applications[application]?.plan.communications.channels.first { $0.id == id }
+    }
+}
+
+extension DNSClockReading {
+    fileprivate var finding: DependencyProbes.Finding {
+        switch self {
+        case .refused(let reason): return .fails(reason)
+        case .unseen: return .silent("the name server does not answer this controller")
+        case .ahead(let skew):
+            let distance = max(skew, .zero - skew)
+            guard distance > Self.tolerableSkew else { return .works }
+            let side = skew < .zero ? "behind" : "ahead of"
+            return .fails(
+                "the name server's clock is \(distance.text) \(side) this controller's: synchronise both, or it refuses the key"
+            )
+        }
+    }
+
+    /// A fifth of what a name server tolerates (the fudge of 300 s, RFC 8945): enough time left to set the clock right.
+    private static var tolerableSkew: Duration { .seconds(60) }
+}
+
+/// The services that a failover may need of this controller, leader or not, and the results of trying them.
+struct DependencyProbes: Sendable {
+    enum Need: Hashable, Comparable, Sendable {
+        case dns(ApplicationID, DNSGroupID)
+        case channel(ApplicationID, ChannelID)
+        /// Who is on call.
+        case rota(ApplicationID)
+    }
+
+    enum Finding: Hashable, Sendable {
+        case works
+        case fails(String)
+        /// There was no answer: one that is lost means nothing.
+        case silent(String)
+    }
+
+    private struct Trial {
+        var due = Instant.boot
+        var silentSince: Instant?
+        var isDecided = false
+        var shortfall: Shortfall?
+        /// Of a group of DNS records.
+        var neighbours: [DNSNeighbour] = []
+    }
+
+    private var trials: SortedDictionary<Need, Trial> = [:]
+    /// The journal's position at the last plan, when everything was last begun again.
+    private var plansPosition: JournalPosition?
+
+    /// Often enough to find a lost key days before it matters. Failures are retried sooner, so that a fix shows quickly.
+    private static let interval = Duration.seconds(300)
+    private static let intervalWhileWrong = Duration.seconds(30)
+    /// A name server that was restarted is back by then.
+    private static let patience = Duration.seconds(60)
+
+    /// All that was found wanting; `nil` until everything was tried.
+    var shortfalls: [Shortfall]? {
+        guard plansPosition != nil, trials.values.allSatisfy(\.isDecided) else { return nil }
+        return trials.values.compactMap(\.shortfall)
+    }
+
+    var dues: [Instant] { trials.values.map(\.due) }
+
+    /// Takes what is to be tried now: all at the start and after a new plan, then each by its own time.
+    mutating func takeDue(in cluster: ClusterState, at now: Instant) -> [Need] {
+        if plansPosition != cluster.plansPosition { begin(with: cluster) }
+        let due = zip(trials.keys, trials.values).filter { $0.1.due <= now }.map(\.0)
+        for need in due { trials.change(need) { $0.due = now + Self.interval } }
+        return due
+    }
+
+    private mutating func begin(with cluster: ClusterState) {
+        plansPosition = cluster.plansPosition
+        let before = trials
+        trials = [:]
+        for plan in cluster.applications.values.map(\.plan) {
+            let needs =
+                plan.dns.map { Need.dns(plan.application, $0.id) }
+                + plan.communications.channels.map { Need.channel(plan.application, $0.id) }
+                + (plan.communications.onCall == nil ? [] : [.rota(plan.application)])
+            for need in needs {
+                trials[need] = before[need] ?? Trial()
+                trials[need]?.due = .boot
+            }
+        }
+    }
+
+    /// Has something tried earlier, because it is known to change.
+    mutating func hasten(_ need: Need, to instant: Instant) {
+        trials.change(need) { $0.due = min($0.due, instant) }
+    }
+
+    /// What was last seen beside the records of a group.
+    func neighbours(of group: DNSGroupID, _ application: ApplicationID) -> [DNSNeighbour] {
+        trials[.dns(application, group)]?.neighbours ?? []
+    }
+
+    mutating func note(_ neighbours: [DNSNeighbour], of need: Need, at now: Instant) {
+        trials.change(need) { trial in
+            trial.neighbours = neighbours
+            if !neighbours.isEmpty { trial.due = min(trial.due, now + Self.intervalWhileWrong) }
+        }
+    }
+
+    mutating func note(_ finding: Finding, of need: Need, at now: Instant) {
+        trials.change(need) { trial in
+            switch finding {
+            case .works: (trial.silentSince, trial.shortfall, trial.isDecided) = (nil, nil, true)
+            case .fails(let reason):
+                (trial.silentSince, trial.shortfall, trial.isDecided) = (nil, Shortfall(need, reason), true)
+            case .silent(let reason):
+                let since = trial.silentSince ?? now
+                trial.silentSince = since
+                if since + Self.patience <= now { (trial.shortfall, trial.isDecided) = (Shortfall(need, reason), true) }
+            }
+            if finding != .works { trial.due = now + Self.intervalWhileWrong }
+        }
+    }
+}
+
+extension Shortfall {
+    /// Names the part, without the reason.
+    var name: String { "\(application): \(part)" }
+    var words: String { "\(name): \(reason)" }
+
+    fileprivate init(_ need: DependencyProbes.Need, _ reason: String) {
+        switch need {
+        case .dns(let application, let group):
+            self.init(application: application, dns: group, part: "DNS \(group)", reason: reason)
+        case .channel(let application, let channel):
+            self.init(application: application, channel: channel, part: "channel \(channel)", reason: reason)
+        case .rota(let application):
+            self.init(application: application, part: "the rota of who is on call", reason: reason)
+        }
+    }
+}
+
+/// The clock of a group's name server, as this controller measured it.
+package enum DNSClockReading: Hashable, Sendable {
+    /// How far it is ahead of this machine's.
+    case ahead(Duration)
+    /// The server does not accept the key at all.
+    case refused(String)
+    /// It could not be asked.
+    case unseen
+}

@@ -1,0 +1,388 @@
+import Domain
+
+/// What this controller has granted and promised.
+struct Leases: Sendable {
+    fileprivate(set) var keepers: SortedDictionary<ApplicationID, LeaseGrantor> = [:]
+    /// The state of the last grants that were left to guardians, by earlier processes and by this one.
+    fileprivate(set) var handOver: HandOverState
+    /// When it last reported to the store that its grants under the outgoing controller set have ended.
+    fileprivate var oldGrantsEndAnnouncedAt: Instant?
+    /// Since when a majority of the controllers can know of each agent that people have drained, and grant it no lease.
+    fileprivate(set) var drainedSince: [AgentID: Instant] = [:]
+    /// Since when each controller has had no grant alive, as far as this one knows.
+    fileprivate var grantsEnded: [ApplicationID: [ControllerID: Instant]] = [:]
+    /// When the last grants of other controllers expire, and from when on the store may be asked again to forget them.
+    fileprivate var expiry = LastGrantExpiry()
+    fileprivate var forgetAgainAt = Instant.boot
+
+    var dues: [Instant] { keepers.values.compactMap(\.grantsEnd) + expiry.dues + [forgetAgainAt] }
+
+    init(after left: HandOver) { handOver = left.entries.isEmpty ? .nothing : .inherited(left, askedAt: nil) }
+
+    mutating func noteDrains(in cluster: ClusterState, at now: Instant) {
+        drainedSince = Dictionary(uniqueKeysWithValues: cluster.drained.map { ($0, drainedSince[$0] ?? now) })
+    }
+}
+
+// The board, the keepers, and what this controller agrees to.
+extension Monitoring {
+    mutating func learn(_ snapshot: CoordinationSnapshot) {
+        // A controller that comes back learns of the drains only now.
+        if !context.isMajorityThere { leases.drainedSince = [:] }
+        // The last answer may be out of date, or belong to another controller set.
+        if isStoreSilent(at: now) || snapshot.controllerSet.version != self.snapshot.controllerSet.version {
+            leases.grantsEnded = [:]
+        }
+        context.adopt(snapshot)
+        leases.expiry.observe(snapshot.handOvers, at: now.instant)
+        leases.noteDrains(in: cluster, at: now.instant)
+        for application in snapshot.applications.keys.sorted() {
+            guard let newer = snapshot.applications[application] else { continue }
+            addKeeperIfMissing(of: application, newer)
+            leases.keepers[application]?.adopt(snapshot.controllerSet)
+            inform(keeperOf: application, .boardChanged(newer))
+        }
+        agreeOrNot()
+        announceEndOfOldGrants()
+    }
+
+    private mutating func addKeeperIfMissing(of application: ApplicationID, _ snapshot: ApplicationSnapshot) {
+        guard leases.keepers[application] == nil else { return }
+        leases.keepers[application] = LeaseGrantor(
+            application: application,
+            registration: context.registration,
+            snapshot: snapshot,
+            at: context.startedAt
+        )
+        inform(keeperOf: application, .drainsChanged(cluster.drained))
+        refreshHold(of: application)
+        if let plan = cluster.applications[application]?.plan { refreshGuarding(by: plan) }
+    }
+
+    /// A new plan: other lease terms perhaps, and what was seen under the old one proves nothing.
+    mutating func takeUp(_ plan: Plan) {
+        refreshGuarding(by: plan)
+        refreshHold(of: plan.application)
+        guard let position = cluster.applications[plan.application]?.planPosition else { return }
+        let assignment = cluster.assignmentVersion(at: position)
+        agents.forgetChecks(of: plan, before: assignment)
+        verdicts.loseSight(of: plan.application, at: now.instant)
+    }
+
+    /// Every keeper grants nothing up to the held epoch.
+    private mutating func refreshHold(of application: ApplicationID) {
+        inform(keeperOf: application, .holdChanged(cluster.applications[application]?.heldEpoch ?? 0))
+    }
+
+    mutating func takeOverDrains() {
+        agents.note(cluster.agents)
+        leases.noteDrains(in: cluster, at: now.instant)
+        let drained = cluster.drained
+        for application in leases.keepers.keys { inform(keeperOf: application, .drainsChanged(drained)) }
+    }
+
+    private mutating func refreshGuarding(by plan: Plan) {
+        let guarding: LeaseGrantor.Guarding =
+            switch plan.fencing {
+            case .lease: .leases(plan.detection.lease, handOver: plan.detection.handOver)
+            case .none: .nothing
+            }
+        inform(keeperOf: plan.application, .guardingChanged(guarding))
+    }
+
+    mutating func inform(keeperOf application: ApplicationID, _ event: LeaseGrantor.Event) {
+        let effects = leases.keepers.change(application) { $0.handle(event, at: context.now.instant) } ?? []
+        carryOut(effects, of: application)
+    }
+
+    /// The answer of the application's keeper to a guardian; `nil` for an agent that guards nothing of it.
+    mutating func answer(
+        _ report: AgentReport,
+        of agent: AgentView,
+        for application: ApplicationID
+    ) -> LeaseAnswer? {
+        guard let lease = report.leases.first(where: { $0.application == application }),
+            let plan = cluster.applications[application]?.plan
+        else { return nil }
+        let guardian = ReportingLeaseHolder(
+            process: AgentProcess(agent: agent.id, process: report.process),
+            region: agent.region,
+            report: report.number,
+            lease: lease,
+            hasSoundFence: agent.hasSoundFence(for: plan) && !agent.isDrained
+        )
+        let answered = leases.keepers.change(application) { $0.answer(to: guardian, at: context.now.instant) }
+        guard case (var answer, let effects)? = answered else { return nil }
+        if !answer.assignment.isActivated, answer.assignment.region == agent.region,
+            let state = cluster.applications[application]
+        {
+            answer.awaitedPromotions = cluster.awaitedPromotions(of: state, under: answer.assignment)
+        }
+        // The others still count on no such grant: the next look corrects that.
+        if answer.grant != nil, verdicts.published?.withoutGrant?.contains(application) ?? false {
+            lookAgain()
+        }
+        carryOut(effects, of: application)
+        return answer
+    }
+
+    /// An order to be woken needs no timer: it only brings the next look forward.
+    private mutating func carryOut(_ effects: [LeaseGrantor.Effect], of application: ApplicationID) {
+        for effect in effects {
+            switch effect {
+            case .cast, .withdraw, .raiseTerms: emitNow(.lease(application, effect))
+            case .wake(let instant): context.lookAgain(at: instant)
+            }
+        }
+    }
+
+    /// Drops the outgoing set when a majority of it has recorded that its old grants have ended. The board may be older than the
+    /// journal; a change that is journalled is not repeated.
+    mutating func completeSetChange() {
+        guard let outgoing = snapshot.controllerSet.outgoing,
+            context.journalledSetVersion <= snapshot.controllerSet.version,
+            outgoing.count(where: snapshot.oldGrantsEnded.contains) >= ControllerSetDescription.majority(of: outgoing)
+        else { return }
+        let set = ControllerSetDescription(
+            version: snapshot.controllerSet.version.next,
+            members: snapshot.controllerSet.members
+        )
+        let reason = "all grants by \(outgoing.map(\.rawValue).joined(separator: ", ")) alone have ended"
+        record(.controllers(.setChanged(set, by: nil, reason: reason)))
+    }
+
+    /// Says to the store, again until the board shows it, that nothing is alive that was granted under the outgoing set alone.
+    mutating func announceEndOfOldGrants() {
+        let set = snapshot.controllerSet
+        guard let outgoing = set.outgoing, outgoing.contains(settings.id),
+            !snapshot.oldGrantsEnded.contains(settings.id),
+            grantsNothing(before: set.version, at: now.instant),
+            leases.oldGrantsEndAnnouncedAt.map({ now.instant >= $0 + Self.announcementPause }) ?? true
+        else { return }
+        leases.oldGrantsEndAnnouncedAt = now.instant
+        emitNow(.recordOldGrantsEnded(before: set.version))
+    }
+
+    /// Long enough for the store to answer and the board to show it.
+    private static var announcementPause: Duration { .seconds(1) }
+
+    /// Says to every keeper whether this controller wants the epoch to end, by its own evidence or on a person's word.
+    mutating func agreeOrNot() {
+        for application in leases.keepers.keys {
+            guard let proposal = snapshot.applications[application]?.openProposal else { continue }
+            inform(keeperOf: application, .agreed(proposal.number, agrees(to: proposal)))
+        }
+    }
+
+    mutating func noteEndedGrants() {
+        for application in cluster.applications.keys {
+            let without = snapshot.controllerSet.everyone.filter { controller in
+                let said =
+                    controller == settings.id
+                    ? verdicts.published : snapshot.publications[controller]
+                return said?.withoutGrant?.contains(application) ?? false
+            }
+            let known = leases.grantsEnded[application] ?? [:]
+            leases.grantsEnded[application] = Dictionary(
+                uniqueKeysWithValues: without.map { ($0, known[$0] ?? now.instant) }
+            )
+        }
+    }
+
+    private func agrees(to proposal: Proposal) -> Bool {
+        guard proposal.deadline > now.wall else { return false }
+        switch proposal.cause {
+        case .failover, .switchover, .failback, .declaration: return true
+        case .scenario(let id, _):
+            guard let scenario = cluster.applications[proposal.application]?.plan.scenario(id),
+                let verdict = standingVerdict(on: proposal.source, of: proposal.application)
+            else { return false }
+            return scenario.when.verdicts.contains(verdict)
+        }
+    }
+}
+
+// A planned stop, and what the next process does with the grants that were left
+// (safety contract, 3.1 "Availability of leases").
+extension Monitoring {
+    /// From now on this process grants nothing but its last grants, and those when they are stored.
+    mutating func beginToStop() {
+        var entries = leftOfOthers
+        let connected = Set(agents.values.compactMap(\.connectedProcess))
+        for application in leases.keepers.keys {
+            entries += leases.keepers[application]?.beginHandOver(to: connected, at: context.now.instant) ?? []
+        }
+        leases.handOver = .stopping
+        if isPlanted(.handsOverBeforeItIsStored) { giveHandOver() }
+        emitNow(.leave(HandOver(entries)))
+    }
+
+    /// Last grants of earlier processes for applications that have no keeper yet.
+    private var leftOfOthers: [HandOver.Entry] {
+        guard case .inherited(let left, _) = leases.handOver else { return [] }
+        return left.entries.filter { leases.keepers[$0.application] == nil }
+    }
+
+    mutating func noteLeft(isStored: Bool) {
+        guard leases.handOver == .stopping else { return }
+        guard isStored else { return leases.handOver = .given([], at: now.instant) }
+        giveHandOver()
+    }
+
+    private mutating func giveHandOver() {
+        var guardians: Set<AgentID> = []
+        for application in leases.keepers.keys {
+            for (entry, answer) in leases.keepers[application]?.giveHandOver(at: context.now.instant) ?? [] {
+                guardians.insert(entry.guardian.agent)
+                let ack = ReportAck(
+                    process: entry.guardian.process,
+                    number: entry.report,
+                    reportEvery: reportEvery,
+                    leases: [answer],
+                    outsideTurns: agents[entry.guardian.agent].map(agents.outsideTurns) ?? 1
+                )
+                emitNow(.send(.ack(ack), to: entry.guardian.agent))
+            }
+        }
+        leases.handOver = .given(guardians, at: now.instant)
+    }
+
+    /// Removes the last grants from the store when all of them have expired; repeated until the store confirms it.
+    mutating func forgetWhatWasLeft() {
+        guard case .inherited(let left, let askedAt) = leases.handOver,
+            askedAt.map({ now.instant >= $0 + Self.reaskPause }) ?? true,
+            leases.keepers.values.allSatisfy({ $0.leftAlive(at: now.instant).isEmpty }),
+            snapshot.applications.keys.allSatisfy({ leases.keepers[$0] != nil })
+        else { return }
+        leases.handOver = .inherited(left, askedAt: now.instant)
+        emitNow(.forget(left, of: settings.id))
+    }
+
+    /// The leader does the same for controllers that are offline: at their start they could not tell how long they were.
+    mutating func forgetExpiredLastGrants() {
+        guard isLeader, now.instant >= leases.forgetAgainAt else { return }
+        // One that is online waits as it has learned at its start, and proposals allow for that by the board.
+        for (controller, handOver) in leases.expiry.expired(at: now.instant) where !context.isThere(controller) {
+            leases.forgetAgainAt = now.instant + Self.reaskPause
+            emitNow(.forget(handOver, of: controller))
+        }
+    }
+
+    mutating func noteForgotten() {
+        if case .inherited = leases.handOver { leases.handOver = .nothing }
+    }
+
+    /// Long enough for the store to answer.
+    private static var reaskPause: Duration { .seconds(5) }
+
+    /// Whether this process may end, as far as its guardians are concerned: each has sent a report since it was given its last
+    /// grant, so that its connection was alive, or is not connected.
+    var isHandedOver: Bool {
+        guard case .given(let guardians, let at) = leases.handOver else { return false }
+        return guardians.allSatisfy { guardian in
+            guard let agent = agents[guardian], agent.isConnected else { return true }
+            return agent.heardAt > at
+        }
+    }
+
+    /// The guardians that would lose their lease at the end of this process, if it left no last grants: one line each.
+    var needed: [String] {
+        guard snapshot.controllerSet.everyone != [settings.id] else { return [] }
+        return holders.compactMap { agent, lease in
+            let others = snapshot.controllerSet.isMajority { $0 != settings.id && lease.held[$0] != nil }
+            return others
+                ? nil : "\(agent.id) holds the lease of \(lease.application) with the grant of this controller only"
+        }
+    }
+
+    /// The reasons why no other controller may be restarted yet: one line each, empty when this one is ready.
+    func missingToBeReady(at now: Moment) -> [String] {
+        guard snapshot.controllerSet.includes(settings.id) else { return [] }
+        if isStoreSilent(at: now) { return ["the coordination store does not answer"] }
+        return absentGuardians(at: now.instant)
+            + holders.compactMap { agent, lease in
+                if let keeper = leases.keepers[lease.application], let process = agent.connectedProcess,
+                    keeper.holdsOwnGrant(process, lease)
+                {
+                    return nil
+                }
+                return "\(agent.id) does not hold the grant of this controller for \(lease.application) yet"
+            }
+    }
+
+    /// Agents of an active region that have not connected yet; after a while they no longer count.
+    private func absentGuardians(at now: Instant) -> [String] {
+        guard now < context.startedAt + Self.longestArrival else { return [] }
+        let active = Set(cluster.applications.values.map(\.assignment.region))
+        return agents.values.filter { active.contains($0.region) && !$0.isDrained && !$0.hasReported }
+            .map { "\($0.id) has not reported yet" }
+    }
+
+    /// An agent that lives connects again within its longest pause.
+    private static var longestArrival: Duration { .seconds(10) }
+
+    /// The connected guardians of the active regions that may write, with their leases.
+    private var holders: [(AgentView, LeaseReport)] {
+        agents.values.filter(\.isConnected).flatMap { agent in
+            (agent.report?.leases ?? []).compactMap { lease in
+                guard snapshot.applications[lease.application]?.assignment.region == agent.region,
+                    lease.fencedSince == nil, lease.remaining != nil, !agent.isDrained
+                else { return nil }
+                return (agent, lease)
+            }
+        }
+    }
+}
+
+/// How far a controller process is with the last grants that controllers leave to guardians at a planned stop.
+enum HandOverState: Hashable, Sendable {
+    /// Nothing is stored. Goes to `stopping`.
+    case nothing
+    /// Processes before have left this, and it is not known to have ended, or the store has not forgotten it yet: when it was
+    /// last asked to. Goes to `nothing` or `stopping`.
+    case inherited(HandOver, askedAt: Instant?)
+    /// This process grants no more; its last grants are on their way to the store. Goes to `given`.
+    case stopping
+    /// Its last grants were given to these guardians at that time. The set is empty if they could not be stored.
+    case given(Set<AgentID>, at: Instant)
+}
+
+// When an application's writes have ended: they need leases, those need grants of a majority, and each controller publishes which
+// applications have no valid grant of its own. If log positions are known, the possible loss stops growing then.
+extension Monitoring {
+    /// The applications for which no guardian can write by leave of this controller.
+    func applicationsWithoutGrant(at now: Instant) -> [ApplicationID] {
+        leases.keepers.compactMap { application, keeper in
+            keeper.grantsEnd.map { $0 <= now } ?? false ? application : nil
+        }
+    }
+
+    /// Whether nothing is alive that this controller, or a process of it before, granted under an earlier controller set.
+    fileprivate func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
+        if isPlanted(.oldGrantsEndAtOnce) { return true }
+        let start = context.startedAt + context.registration.longestTerms.longestHold
+        return start <= now && leases.keepers.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
+    }
+
+    /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
+    func writesEnded(of application: ApplicationID) -> Instant? {
+        snapshot.controllerSet.writesEnded(after: leases.grantsEnded[application] ?? [:])
+    }
+}
+
+extension ControllerSetDescription {
+    /// When writes ended, if these controllers have had no grant alive since then; `nil` while the others may still grant a lease.
+    func writesEnded(after grantsEnded: [ControllerID: Instant]) -> Instant? {
+        // While the set changes, a guardian may still count by the old set alone (safety contract, 3.1 rule 7).
+        guard outgoing == nil else { return nil }
+        let ended = grantsEnded.values.sorted()
+        let enough = members.count - majority + 1
+        return ended.count >= enough ? ended[enough - 1] : nil
+    }
+}
+
+extension AgentView {
+    fileprivate var connectedProcess: AgentProcess? {
+        isConnected ? hello.map { AgentProcess(agent: id, process: $0.process) } : nil
+    }
+}

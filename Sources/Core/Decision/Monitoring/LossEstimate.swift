@@ -1,0 +1,252 @@
+import Domain
+import OperatorAPI
+
+extension LossEstimate {
+    /// The worst value that the agents of a standby's region report; `nil` if any value is unknown that the plan measures or that they
+    /// have reported before.
+    ///
+    /// Facts about the source's log take precedence over those of a standby: a standby knows only what its source has sent, and a
+    /// full link sends late. A frozen gauge cannot hide a growing lag, because the age of its sample is added (failure F8).
+    init?(
+        of application: ApplicationID,
+        by gauges: [CheckID],
+        from source: RegionID,
+        in target: RegionID,
+        agents: [AgentView],
+        silence: Duration,
+        mayWriteFor: Duration,
+        writesEnded: Instant?,
+        at now: Instant
+    ) {
+        let sources = agents.filter { $0.region == source }.map(\.replication)
+        // Reports of an agent that has been removed no longer count.
+        let standbys = agents.filter { $0.region == target && $0.isExpected(at: now) }
+        // The worst of each database.
+        var shortfalls: [Shortfall] = []
+        let told = standbys.flatMap { $0.replication.gauges(of: application) }
+        let all = Set(gauges.map { ReplicationView.Gauge(application: application, check: $0) } + told)
+        for gauge in all.sorted(by: { $0.check < $1.check }) {
+            let standbys = standbys.filter { $0.replication.tells(of: gauge) }
+            guard !standbys.isEmpty else { return nil }
+            // The last report of a lost agent counts only if no other agent reports.
+            let heard = standbys.filter { $0.isHeard(within: silence, at: now) }
+            var seen: [Shortfall] = []
+            for standby in heard.isEmpty ? standbys : heard {
+                let view = standby.replication
+                let shortfall = Shortfall(
+                    of: view,
+                    by: gauge,
+                    sources: sources,
+                    mayWriteFor: mayWriteFor,
+                    writesEnded: writesEnded,
+                    at: now
+                )
+                guard let shortfall else { return nil }
+                seen.append(shortfall)
+            }
+            if let worst = seen.max(by: { $0.missing < $1.missing }) { shortfalls.append(worst) }
+        }
+        guard let worst = shortfalls.max(by: { $0.missing < $1.missing }) else { return nil }
+        let (gaps, counts) = (shortfalls.compactMap(\.gapBytes), shortfalls.compactMap(\.transactions))
+        self.init(
+            loss: worst.missing,
+            gapBytes: gaps.isEmpty ? nil : gaps.reduce(0, +),
+            sampleAge: worst.sampleAge,
+            origin: worst.origin,
+            transactions: worst.transactions == nil ? nil : counts.reduce(0, +)
+        )
+    }
+}
+
+/// The most writes of its source that a standby can lack.
+private struct Shortfall {
+    /// From the last moment up to which it has all, to the source's last write.
+    var missing: Duration
+    var gapBytes: Double?
+    var sampleAge: Duration
+    var origin: LossEstimate.Origin?
+    var transactions: Int?
+
+    /// By the known end of its source's log, or else by its own figures; `nil` if neither is known, if it
+    /// has less than everything that is known of its source, or if it follows a server that was replaced.
+    ///
+    /// - Parameters:
+    ///   - standby: the report of the standby's agent.
+    ///   - gauge: the database and its check.
+    ///   - sources: the reports of the agents in the source's region.
+    ///   - mayWriteFor: how long the source may write from now on.
+    ///   - writesEnded: the latest possible time of its last write, if certain. It counts only if log positions are known: the
+    ///     standby's own figures do not tell when it was still complete.
+    ///   - now: the present time.
+    init?(
+        of standby: ReplicationView,
+        by gauge: ReplicationView.Gauge,
+        sources: [ReplicationView],
+        mayWriteFor: Duration,
+        writesEnded: Instant?,
+        at now: Instant
+    ) {
+        if let own = standby.received[gauge]?.timeline, sources.haveLeft(own, gauge) { return nil }
+        if let received = standby.received[gauge], let source = received.source(among: sources, gauge),
+            let newest = source.newest,
+            // A look from before the source's first one may lack what was written in between, and is no less true for that.
+            source.complete(with: received.position) != nil
+                || sources.wereHeard(by: received.takenAt, gauge, on: source.timeline)
+        {
+            guard let complete = source.complete(with: received.position) else { return nil }
+            // Where it was seen to take writes after that, they need no lease.
+            let lastWrite = writesEnded.flatMap { $0 < newest.at ? nil : $0 } ?? now + mayWriteFor
+            missing = max(lastWrite - min(complete, received.takenAt), .zero)
+            gapBytes = Double(received.position.gap(to: newest.end))
+            sampleAge = now - newest.at
+            // A source that is cut off writes on unseen: a count of the smaller part of the loss would play it down.
+            guard lastWrite - newest.at <= newest.at - complete else { return }
+            // Each agent that looks at the source makes tests of its own, which no customer misses.
+            let looks = sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == source.timeline }
+            let tests = looks.reduce(0) { $0 + ($1.counts(after: received.position)?.testWrites ?? 0) }
+            transactions = source.counts(after: received.position).map { max($0.all - tests, 0) }
+        } else if let own = standby.lags[gauge] ?? standby.restorable[gauge] {
+            origin = standby.lags[gauge] == nil ? .backup : nil
+            sampleAge = now - own.takenAt
+            missing = own.lag + sampleAge + mayWriteFor
+            gapBytes = own.gapBytes
+        } else {
+            return nil
+        }
+    }
+}
+
+extension [ReplicationView] {
+    /// Whether every agent that knows the log of that timeline had told of it by then.
+    fileprivate func wereHeard(by moment: Instant, _ gauge: ReplicationView.Gauge, on timeline: Int?) -> Bool {
+        allSatisfy { $0.sources[gauge]?.timeline != timeline || $0.sourcesSince[gauge] ?? .boot <= moment }
+    }
+
+    /// Whether a server that takes or took writes is no longer on that timeline, or was fenced there before it was seen to take writes:
+    /// another server continues.
+    fileprivate func haveLeft(_ timeline: Int, _ gauge: ReplicationView.Gauge) -> Bool {
+        let latest = compactMap { $0.sources[gauge]?.timeline }.max() ?? 0
+        guard latest < timeline else { return latest > timeline }
+        return contains { $0.primaries[gauge].map { $0.isFenced && $0.timeline == timeline } ?? false }
+    }
+}
+
+extension ReceivedLog {
+    /// The facts about the log that it copies.
+    fileprivate func source(among sources: [ReplicationView], _ gauge: ReplicationView.Gauge) -> SourceSamples? {
+        guard let timeline else { return nil }
+        return sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == timeline }
+            .max { ($0.newest?.at ?? .boot) < ($1.newest?.at ?? .boot) }
+    }
+}
+
+// What the loss of a region would cost, and what a region that was replaced has of its own.
+extension Monitoring {
+    /// The data loss of a failover to each possible target.
+    func losses(of state: ApplicationState, at now: Instant) -> [ObjectivesView.Target] {
+        state.plan.targets(from: state.assignment.region).map { target in
+            // A region that dies now writes nothing more.
+            let loss = loss(in: target, of: state, mayWriteFor: .zero, at: now)
+            return ObjectivesView.Target(region: target, loss: loss)
+        }
+    }
+
+    /// The data loss of a move to a region, if the source can still write for the given time.
+    func loss(
+        in target: RegionID,
+        of state: ApplicationState,
+        mayWriteFor: Duration,
+        at now: Instant
+    ) -> LossEstimate? {
+        LossEstimate(
+            of: state.plan.application,
+            by: state.plan.gauges(of: .replicationLag).map(\.id),
+            from: state.assignment.region,
+            in: target,
+            agents: agents.all(in: [state.assignment.region, target]),
+            silence: state.plan.detection.silenceAfter,
+            mayWriteFor: mayWriteFor,
+            writesEnded: writesEnded(of: state.plan.application),
+            at: now
+        )
+    }
+
+    /// Databases of other regions with a history that the active database does not have: old primaries, and standbys that were
+    /// promoted by hand or by a move that was rolled back (failure F13).
+    func divergences(of state: ApplicationState, at now: Instant) -> [DivergenceView] {
+        let silence = state.plan.detection.silenceAfter
+        let agents = agents(of: state.plan)
+        let heard = agents.filter { $0.isHeard(within: silence, at: now) }
+        return state.plan.gauges(of: .replicationLag).flatMap { check in
+            let gauge = ReplicationView.Gauge(application: state.plan.application, check: check.id)
+            let primaries = heard.compactMap { agent in agent.replication.primaries[gauge].map { (agent, $0) } }
+            let inCharge = primaries.first { $0.0.region == state.assignment.region && !$0.1.isFenced }
+            guard let active = inCharge?.1 else { return [DivergenceView]() }
+            let database = check.with["database"]?.scalarText
+            let others = Dictionary(grouping: primaries) { $0.0.region }.filter { $0.key != state.assignment.region }
+            return others.sorted { $0.key < $1.key }.compactMap { _, seen in
+                // Several agents may look at one server; people are sent to the host that can repair it.
+                func can(_ action: DatabaseAction, _ agent: AgentView) -> Bool {
+                    database.map { agent.hello?.hooks.contains(action, for: $0) == true } ?? false
+                }
+                let own = seen.first { agent, _ in can(.rejoin, agent) }
+                let region = seen.first?.0.region
+                // The agent that could repair it may be away with its host.
+                let absent = agents.first { agent in
+                    agent.region == region && agent.isExpected(at: now) && !agent.isHeard(within: silence, at: now)
+                        && database != nil && (agent.hello == nil || can(.rejoin, agent))
+                }
+                let isManaged =
+                    own == nil && absent == nil
+                    && seen.contains { agent, _ in can(.promote, agent) }
+                return (own ?? seen.first).flatMap { agent, log in
+                    DivergenceView(
+                        of: log,
+                        beside: active,
+                        on: own == nil ? absent ?? agent : agent,
+                        database: database,
+                        isManaged: isManaged ? true : nil,
+                        isAgentSilent: own == nil && absent != nil ? true : nil
+                    )
+                }
+            }
+        }
+    }
+}
+
+extension DivergenceView {
+    /// `nil` where nothing shows that they have parted.
+    fileprivate init?(
+        of log: PrimaryLog,
+        beside active: PrimaryLog,
+        on agent: AgentView,
+        database: String?,
+        isManaged: Bool?,
+        isAgentSilent: Bool?
+    ) {
+        // Every promotion begins a later timeline than the first.
+        guard let timeline = log.timeline, let activeTimeline = active.timeline, max(timeline, activeTimeline) > 1
+        else { return nil }
+        // Where others came in between, the histories parted earlier than at the last fork.
+        let fork: LogPosition? =
+            switch activeTimeline - timeline {
+            case 1: active.fork
+            case -1: log.fork
+            case 0: active.fork.flatMap { other in log.fork.map { min($0, other) } }
+            case _: nil
+            }
+        self.init(
+            region: agent.region,
+            agent: agent.id,
+            database: database,
+            end: log.end.description,
+            activeEnd: active.end.description,
+            timeline: timeline,
+            activeTimeline: activeTimeline,
+            fork: fork?.description,
+            loneBytes: fork?.gap(to: log.end),
+            isManaged: isManaged,
+            isAgentSilent: isAgentSilent
+        )
+    }
+}

@@ -1,0 +1,169 @@
+import Domain
+import OperatorAPI
+
+/// What is known: agents, verdicts, grants, votes and the quorum. Every controller watches, whether it leads or not.
+struct Monitoring: Layer {
+    enum Event {
+        case boardChanged(CoordinationSnapshot)
+        case electionWon(Term)
+        case leadershipLost(ClusterState)
+        case followed([JournalRecord])
+        case refolded(ClusterState)
+        case planApplied(Plan)
+        case drainsChanged
+        case agentConnected(AgentID, RegionID)
+        case agentDisconnected(AgentID)
+        case agentSaid(AgentID, RegionID, AgentMessage)
+        case leaseStoreAnswered(ApplicationID, LeaseGrantor.Event)
+        case storeAnswered(ago: Duration)
+        case storeFailed(String)
+        case storeProbed(StoreProbe)
+        case stopOrdered
+        case left(isStored: Bool)
+        case forgotten
+        case dnsClockMeasured(DNSTask, DNSClockReading)
+        case dnsNeighboursSeen(DNSTask, [DNSNeighbour])
+        case channelTried(ApplicationID, Channel, failure: String?)
+        case rotaRead(ApplicationID, Rota, Turn?, failure: DeliveryFailure?)
+        /// With the acknowledgements that are published beside the verdicts.
+        case ticked(publishing: [LinkAcknowledgement])
+        /// A tick of which nothing can come. While this controller hears too little, it excuses the silence of its agents.
+        case idled(excusesSilence: Bool)
+        /// The leader begins to decide.
+        case decisionsBegan
+        /// It is the turn of this verdict to be recorded.
+        case verdictIsDue(JudgedPair)
+        /// The leader has looked at everything else.
+        case lookEnded
+    }
+
+    /// What it has found that concerns another room.
+    enum Finding {
+        case agentGreeted(AgentID)
+        /// They have the certificate of this one agent.
+        case twoHosts(AgentID)
+        case firstReport(AgentID)
+        case fencesFoundOpen(AgentID, before: AgentReport?)
+        case writesWork(ApplicationID, in: RegionID)
+        case hookPrinted(HookOutput)
+        case hookAnswered(HookStatus, from: AgentID)
+        case verdictTaken(TakenVerdict)
+        case regionIsHealthy(JudgedPair)
+        case recordsStay([DNSNeighbour], of: DNSTask)
+        case quorumLost(String)
+        case quorumIsBack(after: UndecidedView)
+    }
+
+    var context: ControllerContext
+    var agents = KnownAgents()
+    var assignments = Assignments()
+    var verdicts = Verdicts()
+    var leases: Leases
+    var writtenDatabases = WrittenDatabases()
+    var needs = DependencyProbes()
+    var quorumWatch = QuorumWatch()
+    var health = OwnHealth()
+
+    init(_ context: ControllerContext) {
+        self.context = context
+        leases = Leases(after: context.registration.handOver)
+        for (agent, enrolled) in cluster.agents {
+            agents.add(newView(of: agent, in: enrolled.region, waitingSince: now.instant))
+        }
+        agents.chooseObservers(silentFor: observerPatience, at: now.instant)
+    }
+
+    mutating func handle(_ event: Event) -> [Finding] {
+        switch event {
+        case .boardChanged(let snapshot):
+            learn(snapshot)
+            health.note(snapshot)
+        case .electionWon(let term): beginLeading(term)
+        case .leadershipLost(let cluster): stopLeading(with: cluster)
+        case .followed(let records): follow(records)
+        // While the journal was read, more records may have come, or this controller may have become leader.
+        case .refolded(let newer): if !isLeader, newer.position > cluster.position { adopt(newer) }
+        case .planApplied(let plan): takeUp(plan)
+        case .drainsChanged: takeOverDrains()
+        case .agentConnected(let agent, let region): connect(agent, of: region)
+        case .agentDisconnected(let agent): agents.disconnect(agent)
+        case .agentSaid(let agent, let region, let message): return hear(message, from: agent, of: region)
+        case .leaseStoreAnswered(let application, let answer): inform(keeperOf: application, answer)
+        case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
+        case .storeFailed(let reason): quorumWatch.noteFailure(reason)
+        case .storeProbed(let probe): health.note(probe)
+        case .stopOrdered: beginToStop()
+        case .left(let isStored): noteLeft(isStored: isStored)
+        case .forgotten: noteForgotten()
+        case .dnsClockMeasured(let task, let reading): noteClock(reading, of: task)
+        case .dnsNeighboursSeen(let task, let neighbours): return noteNeighbours(neighbours, of: task)
+        case .channelTried(let application, let channel, let failure):
+            noteTried(channel, of: application, failure: failure)
+        case .rotaRead(let application, let rota, let turn, let failure):
+            noteRead(turn, by: rota, of: application, failure: failure)
+        case .ticked(let acknowledgements): return review(publishing: acknowledgements)
+        case .idled(let excusesSilence):
+            if excusesSilence { agents.excuseSilence(at: now.instant) }
+            verdicts.noteNothingNew(at: now.instant)
+        case .decisionsBegan: completeSetChange()
+        case .verdictIsDue(let pair): return recordVerdict(on: pair)
+        case .lookEnded: enrolNewcomers()
+        }
+        return []
+    }
+
+    private mutating func review(publishing acknowledgements: [LinkAcknowledgement]) -> [Finding] {
+        tryWhatFailoversNeed()
+        noteProgressOfJournal()
+        judge(publishing: acknowledgements)
+        for application in leases.keepers.keys { inform(keeperOf: application, .woken) }
+        agreeOrNot()
+        announceEndOfOldGrants()
+        forgetWhatWasLeft()
+        forgetExpiredLastGrants()
+        return watchQuorum()
+    }
+
+    /// When time alone may next let a review come to something; now, while other controllers or the store are waited for.
+    var nextDue: Instant {
+        let isChanging =
+            snapshot.controllerSet.outgoing != nil || snapshot.applications.values.contains { $0.openProposal != nil }
+        guard !isChanging, quorumWatch.trouble == nil, leases.handOver == .nothing else { return now.instant }
+        let pulses = agents.dues(after: silences, from: now.instant, until: latestDue)
+        return first(of: pulses + verdictDues + quorumDues + healthDues + needs.dues + leases.dues)
+    }
+
+    // MARK: The journal
+
+    private mutating func beginLeading(_ term: Term) {
+        context.lead(in: term)
+        agents.note(cluster.agents)
+        record(.controllers(.leaderElected(controller: settings.id)))
+    }
+
+    private mutating func stopLeading(with cluster: ClusterState) {
+        context.lead(in: nil)
+        verdicts.stopLeading()
+        // A plan whose commit failed was never applied.
+        adopt(cluster)
+    }
+
+    private mutating func adopt(_ cluster: ClusterState) {
+        context.adopt(cluster)
+        assignments.forget()
+        takeOverDrains()
+        for application in cluster.applicationsByPriority {
+            if let plan = cluster.applications[application]?.plan { takeUp(plan) }
+        }
+    }
+
+    private mutating func follow(_ records: [JournalRecord]) {
+        for record in records where record.position > cluster.position {
+            // The missed records are in the journal; without them the state would differ from the leader's.
+            guard record.position == cluster.position.next else { return emitNow(.refold) }
+            context.follow(record)
+            if case .plan(.applied(_, let plan, _, _, _)) = record.event { takeUp(plan) }
+        }
+        takeOverDrains()
+    }
+}

@@ -1,0 +1,111 @@
+import Domain
+
+/// What this controller has measured of itself and of the store, beyond what its agents and keepers tell.
+struct OwnHealth: Sendable {
+    /// The newest probe of the store's members; `nil` where it has none.
+    fileprivate(set) var probe: StoreProbe?
+    /// The member that each controller asks first, as it last published that: it is remembered while the controller is offline.
+    fileprivate(set) var preferredMembers: [ControllerID: String] = [:]
+    /// Where the fold of the journal has stood still since when, while the store has later records.
+    fileprivate var stall: (position: JournalPosition, since: Instant)?
+
+    mutating func note(_ probe: StoreProbe) { self.probe = probe }
+
+    mutating func note(_ snapshot: CoordinationSnapshot) {
+        for (controller, publication) in snapshot.publications {
+            guard let member = publication.health?.storeMembers.first(where: \.isPreferred) else { continue }
+            preferredMembers[controller] = member.id
+        }
+    }
+
+    /// A follower reads new records within a round trip or two.
+    fileprivate static let longestStall = Duration.seconds(20)
+    /// Two clocks within this of etcd's differ by less than the default `proposal_deadline`, after which a controller does not vote.
+    fileprivate static let tolerableSkew = Duration.seconds(20)
+}
+
+// Any controller may be needed for the next failover, so each publishes what would keep it from taking part.
+extension Monitoring {
+    mutating func noteProgressOfJournal() {
+        guard snapshot.position > cluster.position, !isStoreSilent(at: now) else { return health.stall = nil }
+        if health.stall?.position != cluster.position { health.stall = (cluster.position, now.instant) }
+    }
+
+    var healthToPublish: ControllerHealth {
+        ControllerHealth(
+            storeMembers: health.probe?.members ?? [],
+            unheard: unheardAgents,
+            awaitedGrants: leases.keepers.values.compactMap { $0.awaitedGrant(at: now.instant) },
+            defects: [stalledJournal, fullDisk, wrongClock].compactMap(\.self)
+        )
+    }
+
+    /// What a controller says of itself; `nil` if it is offline, or of an older version.
+    func health(of controller: ControllerID) -> ControllerHealth? {
+        (controller == settings.id ? verdicts.published : snapshot.publications[controller])?.health
+    }
+
+    /// When time alone may change what it publishes, besides the silence of an agent.
+    var healthDues: [Instant] {
+        [context.startedAt + unheardAfter, health.stall.map { $0.since + OwnHealth.longestStall }].compactMap(\.self)
+    }
+
+    /// An agent that was restarted is back by then, and the verdict on a lost region is not kept waiting behind this news.
+    var unheardAfter: Duration {
+        let detections = cluster.applications.values.map(\.plan.detection)
+        return (detections.map(\.silenceAfter).max() ?? Detection().silenceAfter) + AgentHello.longestReturn * 2
+    }
+
+    /// A single controller has no one to tell.
+    private var unheardAgents: [UnheardAgents]? {
+        let (silence, now) = (unheardAfter, now.instant)
+        guard snapshot.controllerSet.everyone != [settings.id], now >= context.startedAt + silence else { return nil }
+        let unheard = agents.all { $0.pulse.isUnheard(for: silence, at: now) && !$0.isDrained }
+        return Dictionary(grouping: unheard, by: \.region).sorted { $0.key < $1.key }.map { region, unheard in
+            let expected = agents.all(in: region) { $0.pulse.isExpected(at: now) }.count
+            return UnheardAgents(
+                region: region,
+                agents: unheard.prefix(UnheardAgents.mostListed).map(\.id),
+                hearsMajority: expected - unheard.count { $0.isExpected(at: now) } > expected / 2
+            )
+        }
+    }
+
+    private var stalledJournal: ControllerDefect? {
+        guard let stall = health.stall, now.instant >= stall.since + OwnHealth.longestStall else { return nil }
+        return ControllerDefect(
+            part: "its journal",
+            reason:
+                "it is stuck at record \(stall.position), so it could not lead: journalctl -u holdfast-controller on its host says why"
+        )
+    }
+
+    private var fullDisk: ControllerDefect? {
+        health.probe?.fullDirectory.map {
+            ControllerDefect(
+                part: "its disk",
+                reason: "no room is left for its copy of the journal: free space on the disk of \($0)"
+            )
+        }
+    }
+
+    /// One member may share this host's clock, or have a wrong one itself.
+    private var wrongClock: ControllerDefect? {
+        guard let probe = health.probe else { return nil }
+        let ahead = probe.clockOffsets.count { $0 > OwnHealth.tolerableSkew }
+        let behind = probe.clockOffsets.count { $0 < .zero - OwnHealth.tolerableSkew }
+        guard max(ahead, behind) > probe.members.count / 2 else { return nil }
+        let side = ahead > behind ? "ahead of" : "behind"
+        return ControllerDefect(
+            part: "its clock",
+            reason: """
+                it is more than \(OwnHealth.tolerableSkew.text) \(side) that of most etcd members, and controllers vote only before a \
+                proposal's deadline: synchronise the clocks
+                """
+        )
+    }
+}
+
+extension ControllerDefect {
+    var words: String { "\(part): \(reason)" }
+}

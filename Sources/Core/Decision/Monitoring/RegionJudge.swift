@@ -1,0 +1,333 @@
+import Domain
+
+/// Judges one region for one application at one controller: which row of the table of verdicts applies, and how long it
+/// has stood (safety contract, 3.3).
+package struct RegionJudge: Sendable {
+    /// The verdict in effect; `nil` until there was evidence for one.
+    package private(set) var standing: Verdict?
+    /// When it took effect, or when this process first had the evidence for what the journal remembers.
+    package private(set) var standingSince: Instant?
+    /// The standing verdict rests on evidence that this process has seen itself. One that only the journal remembers is shown,
+    /// but nothing is decided on it.
+    private var isOwn = false
+    /// The result of the present evidence, in effect or not yet.
+    package private(set) var assessment: Assessment?
+    private var silence = Run()
+    /// After the start of a controller the region's agents may still be connecting: until then silence alone proves nothing.
+    private var agentsReturnBy = Instant.boot
+    private var critical = Run()
+    private var fenced = Run()
+    private var down: [RegionID: Run] = [:]
+    private var notUp: [RegionID: Run] = [:]
+    private var seenUp = Run()
+    private var trouble = Run()
+    private var well = Run()
+    private var allowance = LingeringAllowance()
+    /// The evidence of the last judgement.
+    private var picture: Picture?
+
+    /// - Parameter standing: the verdict that the journal remembers, after a restart.
+    package init(standing: Verdict? = nil) { self.standing = standing }
+
+    /// The verdict in effect, if this process has the evidence for it.
+    package var proven: Verdict? { isOwn ? standing : nil }
+
+    /// When the region itself showed the first bad sign, or else others saw it.
+    package var troubledSince: Instant? {
+        [silence.since, critical.since].compactMap { $0 }.min() ?? assessment?.since
+    }
+
+    /// The evidence for the verdict is no longer seen: the verdict is still shown, and counts again when there is evidence.
+    package mutating func loseSight() { isOwn = false }
+
+    /// The verdict that would replace the standing one if nothing changed, and when.
+    package func suspected(by detection: Detection) -> (verdict: Verdict, at: Instant)? {
+        guard let assessment, assessment.verdict != standing, standing != nil || assessment.verdict != .healthy else {
+            return nil
+        }
+        switch assessment.verdict {
+        case .healthy:
+            return well.since.map { (.healthy, $0 + (isPlanted(.recoversAtOnce) ? .zero : detection.recover)) }
+        case .degraded, .unreachable, .isolated, .failed, .unknown:
+            return assessment.since.map {
+                (assessment.verdict, $0 + (isPlanted(.verdictBeforeConfirm) ? .zero : detection.confirm))
+            }
+        }
+    }
+
+    /// Looks at the evidence again, if it may say something else than at the last look; if not, only time has passed.
+    package mutating func judge(
+        _ picture: Picture,
+        agents: [AgentView],
+        at now: Instant,
+        _ subject: @autoclosure () -> JudgedRegion
+    ) {
+        if picture != self.picture || assessment == nil || allowance.endsAt.map({ $0 <= now }) == true {
+            self.picture = picture
+            let subject = subject()
+            // What a move did to the region that it has left is a standby's trouble.
+            if !subject.isActive { allowance = LingeringAllowance() }
+            allowance.follow(subject.isActive ? picture.allowance : .none, of: subject.plan, at: now)
+            assessment = assess(subject, agents: agents, at: now)
+        }
+        conclude(by: picture.detection, at: now)
+    }
+
+    /// Looks at the evidence again.
+    ///
+    /// - Returns: whether another verdict took effect.
+    @discardableResult
+    package mutating func judge(_ subject: JudgedRegion, agents: [AgentView], at now: Instant) -> Bool {
+        assessment = assess(subject, agents: agents, at: now)
+        return conclude(by: subject.plan.detection, at: now)
+    }
+
+    /// When the passing of time alone may make another judgement of the same picture.
+    func dues(by detection: Detection) -> [Instant] {
+        [
+            suspected(by: detection)?.at, trouble.since.map { $0 + detection.recover },
+            assessment?.since.map { $0 + detection.confirm }, standingSince.map { $0 + detection.confirm },
+            allowance.endsAt,
+        ].compactMap { $0 }
+    }
+
+    @discardableResult
+    private mutating func conclude(by detection: Detection, at now: Instant) -> Bool {
+        guard let newer = assessment else { return false }
+        well.observe(firstBad: newer.isWell ? now : nil, at: now)
+        trouble.observe(firstBad: newer.isTroubled ? now : nil, at: now)
+        if !isOwn, confirmsStanding(newer, by: detection, at: now) {
+            isOwn = true
+            standingSince = standingSince ?? now
+        }
+        if newer.verdict != standing, isDue(newer, by: detection, at: now) { return adopt(newer.verdict, at: now) }
+        if let verdict = verdictOnFlapping(newer, by: detection, at: now) { return adopt(verdict, at: now) }
+        return false
+    }
+
+    private mutating func adopt(_ verdict: Verdict, at now: Instant) -> Bool {
+        standing = verdict
+        standingSince = now
+        isOwn = true
+        // The evidence may say something else now.
+        picture = nil
+        return true
+    }
+
+    /// Flapping restarts every run, so that no row lasts for `confirm`; but the region must not count as healthy
+    /// either. If it has not been up for as long as recovery takes, people are told, and nothing is moved on
+    /// such evidence (rule S2).
+    private func verdictOnFlapping(_ newer: Assessment, by detection: Detection, at now: Instant) -> Verdict? {
+        guard standing == .healthy || standing == nil, let since = trouble.since, since + detection.recover <= now
+        else {
+            return nil
+        }
+        switch newer.verdict {
+        case .healthy: return nil
+        case .degraded, .isolated, .unknown: return newer.verdict
+        case .failed, .unreachable: return .unknown
+        }
+    }
+
+    private func confirmsStanding(_ newer: Assessment, by detection: Detection, at now: Instant) -> Bool {
+        guard newer.verdict == standing else { return false }
+        return newer.isWell || newer.since.map { $0 + detection.confirm <= now } ?? false
+    }
+
+    /// A region that was never judged before is healthy at once when its agents say so.
+    private func isDue(_ newer: Assessment, by detection: Detection, at now: Instant) -> Bool {
+        if standing == nil, newer.isWell { return true }
+        return suspected(by: detection).map { $0.at <= now } ?? false
+    }
+
+    private mutating func assess(_ subject: JudgedRegion, agents: [AgentView], at now: Instant) -> Assessment {
+        var subject = subject
+        subject.isLeftAsDegraded = subject.hasOpenProposal && standing == .degraded
+        subject.allowance = allowance.value
+        var local = LocalView(of: subject, agents: agents, at: now)
+        // No runbook makes agents fall silent.
+        if subject.allowance == .allChecks, !local.hasReported {
+            subject.allowance = .onlyActiveChecks
+            local = LocalView(of: subject, agents: agents, at: now)
+        }
+        let vantage = vantageRegions(of: subject).map { region in
+            (region, VantageView(of: subject, from: region, agents: agents, at: now))
+        }
+        observe(local, vantage, at: now)
+        let quorum = vantage.count / 2 + 1
+        let isUpSomewhere = vantage.contains { $0.1.vote == .up }
+        let isDown = vantage.count { $0.1.vote == .down } >= quorum
+        let row = VerdictRow(VerdictRow.Agents(local), isUpSomewhere ? .up : isDown ? .down : .undecided)
+        return Assessment(
+            verdict: row.verdict,
+            since: since(row, vantage: vantage.map(\.0), quorum: quorum, at: now),
+            local: local.evidence,
+            votes: vantage.map { Assessment.VantageRegion(region: $0.0, vote: $0.1.vote, reason: $0.1.reason) },
+            failingChecks: local.failingChecks,
+            isVouchedFor: local.isVouchedFor || local.hasReported && isUpSomewhere && !subject.isLeftAsDegraded,
+            isOnlyFenced: row == .fencedDegraded,
+            isTroubled: row.verdict != .healthy || local.isTroubled
+                || vantage.count { $0.1.isTroubled } >= quorum && !vantage.isEmpty
+        )
+    }
+
+    private func vantageRegions(of subject: JudgedRegion) -> [RegionID] {
+        guard subject.plan.checks.contains(where: \.isVantageCritical) else { return [] }
+        return subject.plan.regions.map(\.id).filter { $0 != subject.region }
+    }
+
+    private mutating func observe(_ local: LocalView, _ vantage: [(RegionID, VantageView)], at now: Instant) {
+        silence.observe(firstBad: local.expected == 0 ? now : local.silentSince, at: now)
+        agentsReturnBy = local.returnsBy
+        critical.observe(firstBad: local.criticalSince, at: now)
+        fenced.observe(firstBad: local.fencedSeen ? now : nil, at: now)
+        // An up-vote is no bad result with a beginning: it counts from when it was first seen.
+        let isUpSomewhere = vantage.contains { $0.1.vote == .up }
+        seenUp.observe(firstBad: isUpSomewhere ? now : nil, at: now)
+        for (region, view) in vantage {
+            down[region, default: Run()].observe(firstBad: view.downSince, at: now)
+            notUp[region, default: Run()].observe(firstBad: view.vote == .up ? nil : view.downSince ?? now, at: now)
+        }
+    }
+
+    /// The latest beginning among all that the row rests on.
+    private func since(_ row: VerdictRow, vantage: [RegionID], quorum: Int, at now: Instant) -> Instant? {
+        let downSince = vantage.compactMap { down[$0]?.since }.sorted()
+        let noneUpSince = vantage.map { notUp[$0]?.since ?? now }.max() ?? now
+        let vantageSince = downSince.count >= quorum ? max(downSince[quorum - 1], noneUpSince) : now
+        switch row {
+        case .isolated: return max(silence.since ?? now, seenUp.since ?? now, agentsReturnBy)
+        // It rests on silence alone, so that losing any other evidence holds at once.
+        case .silentUnknown: return silence.since.map { max($0, agentsReturnBy) }
+        case .silentFailed: return max(silence.since ?? now, vantageSince)
+        case .criticalFailed: return max(critical.since ?? now, vantageSince)
+        case .criticalDegraded: return critical.since
+        case .unreachable: return vantageSince
+        case .fencedDegraded: return fenced.since
+        case .healthy: return nil
+        }
+    }
+}
+
+extension Assessment {
+    /// Something speaks for its health: that nothing was heard yet does not.
+    var isWell: Bool { verdict == .healthy && isVouchedFor }
+}
+
+/// The table of verdicts. That of the safety contract, 3.3, is printed from it.
+enum VerdictRow {
+    /// How the region's own agents are; the first that applies.
+    enum Agents: CaseIterable {
+        case noneExpected, silent, critical, fenced, reporting
+
+        init(_ local: LocalView) {
+            self =
+                if local.expected == 0 { .noneExpected } else if local.silentSince != nil {
+                    .silent
+                } else if local.criticalSince != nil { .critical } else { local.fencedSeen ? .fenced : .reporting }
+        }
+    }
+
+    /// How other regions see it: one up, a quorum down and none up, or neither.
+    enum Vantage: CaseIterable { case up, down, undecided }
+
+    case isolated
+    case silentFailed
+    case silentUnknown
+    case criticalFailed
+    case criticalDegraded
+    case unreachable
+    case fencedDegraded
+    case healthy
+
+    init(_ agents: Agents, _ vantage: Vantage) {
+        self =
+            switch (agents, vantage) {
+            case (.noneExpected, _), (.silent, .undecided): .silentUnknown
+            case (.silent, .up): .isolated
+            case (.silent, .down): .silentFailed
+            case (.critical, .down): .criticalFailed
+            case (.critical, _): .criticalDegraded
+            case (.fenced, .down), (.reporting, .down): .unreachable
+            case (.fenced, _): .fencedDegraded
+            case (.reporting, _): .healthy
+            }
+    }
+
+    var verdict: Verdict {
+        switch self {
+        case .isolated: isPlanted(.isolatedIsFailed) ? .failed : .isolated
+        case .silentFailed, .criticalFailed: .failed
+        case .silentUnknown: .unknown
+        case .criticalDegraded, .fencedDegraded: .degraded
+        case .unreachable: .unreachable
+        case .healthy: .healthy
+        }
+    }
+}
+
+/// An unbroken run of something bad, and when it began.
+///
+/// The results themselves tell when the first bad one came. After an interruption the run begins again, however old its parts are.
+struct Run: Hashable, Sendable {
+    private(set) var since: Instant?
+    private var brokenAt = Instant.boot
+
+    /// - Parameters:
+    ///   - firstBad: when the first bad result of the present run came; `nil` while all is well.
+    ///   - now: the moment of the look.
+    mutating func observe(firstBad: Instant?, at now: Instant) {
+        guard let firstBad else {
+            if since != nil { brokenAt = now }
+            since = nil
+            return
+        }
+        since = since ?? max(firstBad, brokenAt)
+    }
+}
+
+/// All that a judgement rests on, in short: while the picture is the same, only time can change the judgement.
+package struct Picture: Hashable, Sendable {
+    private var planVersion: PlanVersion
+    private var activeRegion: RegionID
+    private var hasOpenProposal: Bool
+    private(set) var allowance: MoveAllowance
+    private(set) var detection: Detection
+    private var agents: [Glance]
+
+    /// The changeable part of one agent's evidence.
+    private struct Glance: Hashable {
+        var significance: UInt64
+        var isExpected: Bool
+        var isMissing: Bool
+        var isHeard: Bool
+        var isObserver: Bool
+
+        init(_ pulse: AgentLiveness, significance: UInt64, silence: Duration, at now: Instant) {
+            (self.significance, isObserver) = (significance, pulse.isObserver)
+            (isExpected, isHeard) = (pulse.isExpected(at: now), pulse.isHeard(within: silence, at: now))
+            isMissing = !isHeard && pulse.isMissing(after: silence, at: now)
+        }
+    }
+
+    package init(
+        of application: ApplicationID,
+        planVersion: PlanVersion,
+        activeRegion: RegionID,
+        hasOpenProposal: Bool,
+        allowance: MoveAllowance = .none,
+        detection: Detection,
+        agents: [AgentView],
+        at now: Instant
+    ) {
+        self.planVersion = planVersion
+        self.activeRegion = activeRegion
+        self.hasOpenProposal = hasOpenProposal
+        self.allowance = allowance
+        self.detection = detection
+        let silence = detection.silenceAfter
+        self.agents = agents.indices.map {
+            Glance(agents[$0].pulse, significance: agents[$0].significance(for: application), silence: silence, at: now)
+        }
+    }
+}

@@ -1,0 +1,253 @@
+import Domain
+
+/// What this controller thinks of the regions, and the others with it.
+struct Verdicts: Sendable {
+    fileprivate(set) var judges: SortedDictionary<JudgedPair, RegionJudge> = [:]
+    /// Since when the controllers' verdicts on a region have been split.
+    fileprivate(set) var splits: [JudgedPair: Instant] = [:]
+    /// When regions were last judged, whether or not there was anything new to look at.
+    private(set) var judgedAt = Instant.boot
+    /// The last publication; `nil` before the first.
+    fileprivate(set) var published: Publication?
+    fileprivate(set) var publishedAt = Instant.boot
+
+    /// An agent that was silent for this long may count as missing: that it is heard again is news.
+    fileprivate(set) var shortestSilence = Duration.zero
+    /// Since when the checks of each application's present plan are awaited.
+    private(set) var plansSince: [ApplicationID: Instant] = [:]
+
+    mutating func noteNothingNew(at now: Instant) { judgedAt = now }
+
+    /// What was seen under another plan proves nothing.
+    mutating func loseSight(of application: ApplicationID, at now: Instant) {
+        plansSince[application] = now
+        judges.changeAll { pair, judge in if pair.application == application { judge.loseSight() } }
+    }
+
+    mutating func stopLeading() { splits = [:] }
+}
+
+/// A region as one application needs it.
+struct JudgedPair: Hashable, Comparable {
+    var application: ApplicationID
+    var region: RegionID
+
+    static func < (left: JudgedPair, right: JudgedPair) -> Bool {
+        (left.application, left.region) < (right.application, right.region)
+    }
+}
+
+/// A verdict that has just been recorded.
+struct TakenVerdict {
+    var pair: JudgedPair
+    var verdict: Verdict
+    var before: Verdict?
+    var evidence: [String]
+}
+
+// Judging every region of every plan, and publishing that.
+extension Monitoring {
+    mutating func judge(publishing acknowledgements: [LinkAcknowledgement]) {
+        verdicts.shortestSilence = shortestSilence
+        excuseSilence()
+        self.agents.chooseObservers(silentFor: observerPatience, at: now.instant)
+        verdicts.noteNothingNew(at: now.instant)
+        var known: [Witnesses: [AgentView]] = [:]
+        for state in cluster.applications.values {
+            let witnesses = Witnesses(regions: state.plan.regions.map(\.id), silence: state.plan.detection.silenceAfter)
+            let agents = known[witnesses] ?? self.agents(witnesses)
+            known[witnesses] = agents
+            let picture = Picture(of: state, in: cluster, agents: agents, at: now.instant)
+            for region in state.plan.regions { judge(region.id, for: state, by: agents, picture) }
+        }
+        publish(acknowledgements)
+        noteEndedGrants()
+    }
+
+    /// On whom the verdicts for a plan rest; the same for many plans.
+    private struct Witnesses: Hashable {
+        var regions: [RegionID]
+        var silence: Duration
+    }
+
+    /// Of all agents in other regions it only counts that one is heard: then reports cross a border.
+    private func agents(_ witnesses: Witnesses) -> [AgentView] {
+        let outsider = agents.first(outside: witnesses.regions) {
+            $0.isHeard(within: witnesses.silence, at: now.instant)
+        }
+        let own = agents.all(in: witnesses.regions)
+        return outsider.map { own + [$0] } ?? own
+    }
+
+    /// While this controller hears only its own region, the fault is its own: that silence must not count afterwards.
+    private mutating func excuseSilence() {
+        guard excusesSilence(at: now.instant) else { return }
+        agents.excuseSilence(at: now.instant)
+        verdicts.judges.changeAll { _, judge in judge.loseSight() }
+    }
+
+    private mutating func judge(
+        _ region: RegionID,
+        for state: ApplicationState,
+        by agents: [AgentView],
+        _ picture: Picture
+    ) {
+        let pair = JudgedPair(application: state.plan.application, region: region)
+        let (home, now) = (settings.region, now)
+        verdicts.judges[pair, default: RegionJudge(standing: state.verdicts[region])].judge(
+            picture,
+            agents: agents,
+            at: now.instant,
+            JudgedRegion(region, of: state, controllerRegion: home)
+        )
+    }
+
+    /// Publishes this controller's verdicts, and for which applications none of its grants is alive. A controller that
+    /// hears only agents of its own region, or none, has no verdicts (safety contract, 3.3). What the board does not
+    /// show is published again: the store may not have taken it, or may have lost sight of this controller for a while.
+    private mutating func publish(_ acknowledgements: [LinkAcknowledgement]) {
+        var publication = verdicts.published ?? Publication(number: 0, opinions: [], instance: settings.instance)
+        publication.opinions = isBlind(at: now.instant) ? [] : standingOpinions
+        publication.withoutGrant = applicationsWithoutGrant(at: now.instant)
+        publication.shortfalls = needs.shortfalls
+        publication.health = healthToPublish
+        publication.acknowledgements = acknowledgements.isEmpty ? nil : acknowledgements
+        let isShown = snapshot.publications[settings.id] == publication
+        let isAwaited = now.instant - verdicts.publishedAt < Self.boardIsLateBy
+        guard publication != verdicts.published || !isShown && !isAwaited else { return }
+        publication.number += 1
+        verdicts.published = publication
+        verdicts.publishedAt = now.instant
+        emitNow(.publish(publication))
+    }
+
+    /// Until then a board may be older than what was published.
+    private static let boardIsLateBy = Duration.seconds(1)
+
+    /// The leader writes the verdict of the cluster into the journal.
+    mutating func recordVerdict(on pair: JudgedPair) -> [Finding] {
+        guard let state = cluster.applications[pair.application] else { return [] }
+        switch commonVerdict(on: pair.region, of: state) {
+        case .agreed(let verdict):
+            verdicts.splits[pair] = nil
+            let taken = state.verdicts[pair.region] == verdict ? [] : [record(verdict, on: pair, [])]
+            return verdict == .healthy ? [.regionIsHealthy(pair)] : taken
+        case .split(let lines):
+            // Controllers that disagree leave the region in doubt (rule S2). They do not reach a new verdict in the same
+            // instant, so a split counts only when it has stood for `confirm`; until then the last verdict stands.
+            let since = verdicts.splits[pair] ?? now.instant
+            verdicts.splits[pair] = since
+            guard state.verdicts[pair.region] != .unknown, since + state.plan.detection.confirm <= now.instant else {
+                return []
+            }
+            return [record(.unknown, on: pair, ["the controllers do not agree"] + lines)]
+        case nil:
+            verdicts.splits[pair] = nil
+            return []
+        }
+    }
+
+    private mutating func record(_ verdict: Verdict, on pair: JudgedPair, _ reasons: [String]) -> Finding {
+        let before = cluster.applications[pair.application]?.verdicts[pair.region]
+        let judge = verdicts.judges[pair]
+        let evidence = reasons + (judge?.assessment?.evidence(at: verdicts.judgedAt) ?? [])
+        let since = verdict == .healthy ? nil : judge?.troubledSince.map { now.wall + (.zero - (now.instant - $0)) }
+        record(
+            .failover(
+                .verdictTaken(
+                    application: pair.application,
+                    region: pair.region,
+                    verdict: verdict,
+                    evidence: evidence,
+                    since: since
+                )
+            )
+        )
+        return .verdictTaken(TakenVerdict(pair: pair, verdict: verdict, before: before, evidence: evidence))
+    }
+
+    func standingVerdict(on region: RegionID, of application: ApplicationID) -> Verdict? {
+        verdicts.judges[JudgedPair(application: application, region: region)]?.proven
+    }
+
+    /// The verdict that would take effect next, and when.
+    func suspected(_ region: RegionID, of state: ApplicationState) -> (verdict: Verdict, at: Instant)? {
+        let pair = JudgedPair(application: state.plan.application, region: region)
+        return verdicts.judges[pair]?.suspected(by: state.plan.detection)
+    }
+
+    func assessment(of region: RegionID, for application: ApplicationID) -> Assessment? {
+        verdicts.judges[JudgedPair(application: application, region: region)]?.assessment
+    }
+
+    func commonVerdict(on region: RegionID, of state: ApplicationState) -> CommonVerdict? {
+        let application = state.plan.application
+        if isPlanted(.oneVerdictIsEnough) { return standingVerdict(on: region, of: application).map { .agreed($0) } }
+        return snapshot.commonVerdict(on: region, of: application, under: state.planVersion)
+    }
+
+    /// Whether its exposure means anything: the trouble of a region is reported separately, and standbys fall behind in it.
+    func isWell(_ state: ApplicationState) -> Bool {
+        standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
+            && !cluster.isBeingRecovered(state.plan.application)
+    }
+
+    /// After how long the silence of an agent means something, by any plan.
+    var silences: Set<Duration> {
+        let detections = cluster.applications.values.map(\.plan.detection)
+        return Set(
+            detections.flatMap { [$0.silenceAfter, $0.toleratedGuardianSilence] } + [
+                Detection().silenceAfter, unheardAfter,
+            ]
+        )
+    }
+
+    var shortestSilence: Duration { silences.min() ?? .zero }
+
+    /// When time alone may make a verdict take effect, or the publication count as lost.
+    var verdictDues: [Instant] {
+        var dues =
+            snapshot.publications[settings.id] == verdicts.published ? [] : [verdicts.publishedAt + Self.boardIsLateBy]
+        for (pair, judge) in verdicts.judges {
+            guard let detection = cluster.applications[pair.application]?.plan.detection else { continue }
+            dues += judge.dues(by: detection)
+            if let split = verdicts.splits[pair] { dues.append(split + detection.confirm) }
+        }
+        return dues
+    }
+
+    fileprivate var standingOpinions: [VerdictOpinion] {
+        verdicts.judges.compactMap { pair, judge in
+            guard let verdict = judge.proven, let state = cluster.applications[pair.application] else { return nil }
+            return VerdictOpinion(
+                application: pair.application,
+                planVersion: state.planVersion,
+                region: pair.region,
+                verdict: verdict
+            )
+        }
+    }
+
+    /// Whether it hears agents of its own region only, or none: then it cannot tell its own trouble from that of others.
+    func isBlind(at now: Instant) -> Bool {
+        let states = cluster.applications.values
+        let silence = states.indices.map { states[$0].plan.detection.silenceAfter }.min() ?? Detection().silenceAfter
+        return agents.first(outside: [settings.region]) { $0.hasReported && !$0.isUnheard(for: silence, at: now) }
+            == nil
+    }
+
+    /// While it is blind, the silence of its agents is its own fault.
+    func excusesSilence(at now: Instant) -> Bool { isBlind(at: now) && !isPlanted(.ownSilenceCounts) }
+}
+
+extension Trigger {
+    func isMet(by verdict: Verdict, failing: [CheckID]) -> Bool {
+        verdicts.contains(verdict) && (checks.isEmpty || checks.contains(where: failing.contains))
+    }
+}
+
+extension Detection {
+    /// By then the fence has closed, an agent that was restarted is back, and a region that has died is no longer healthy.
+    var toleratedGuardianSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
+    static let patience = Duration.seconds(15)
+}

@@ -1,0 +1,144 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// Operators' words on executions and questions.
+extension Recovery {
+    mutating func steer(_ command: OperatorCommand, for request: RequestNumber, by name: OperatorName) {
+        guard let (id, event) = command.executionOrder(by: name), var execution = cluster.executions[id] else {
+            return answer(request, .usage, "there is no such execution")
+        }
+        let before = execution.state
+        // It may have succeeded by itself while the person typed.
+        if case .retryRequested(let step, _, _) = event, before.hasSucceeded(step) {
+            return answer(request, .done, "step \(step) has succeeded already")
+        }
+        notePresent(of: &execution)
+        let result = execution.handle(event, at: now)
+        if case .skipRequested(let step, _, _) = event, result.refusal == nil,
+            let danger = danger(ofSkipping: step, of: before)
+        {
+            return answer(request, .refused, danger)
+        }
+        if let refusal = adopt(execution, result) { return answer(request, .refused, refusal) }
+        answer(request, .done, "execution \(id) has received the order\(consequence(of: command, for: before.header))")
+    }
+
+    /// What a person may not expect of an order.
+    private func consequence(of command: OperatorCommand, for header: ExecutionHeader) -> String {
+        guard let state = cluster.applications[header.application], state.assignment.epoch == header.epoch
+        else {
+            return ""
+        }
+        if case .abort = command, header.isMove, !state.assignment.isActivated {
+            let finishing = "; customers are not served until the move is finished: \(state.finishingMove)"
+            if let rollback = rollback(to: header.source, state) { return "\(finishing); or \(rollback.offer)" }
+            // An old primary has to rejoin the new one first.
+            guard databasesWithoutSource(in: header.source, state).isEmpty else { return finishing }
+            return
+                "\(finishing); or go back: holdfast switchover \(header.application) --to \(header.source) --reason …"
+        }
+        if case .retry = command, header.preparing != nil {
+            return "; when all its steps have succeeded, the move begins\(state.fenceWords)"
+        }
+        switch command {
+        case .retry, .skip: return "; watch it: holdfast executions follow \(header.id)"
+        case _: return ""
+        }
+    }
+
+    mutating func decide(
+        _ id: QuestionID,
+        isApproved: Bool,
+        reason: String,
+        for request: RequestNumber,
+        by name: OperatorName
+    ) {
+        guard let question = cluster.questions[id]?.question else {
+            return answer(request, .usage, "there is no open question \(id); see holdfast status")
+        }
+        let next: String
+        switch question.subject {
+        case .scenario:
+            record(.question(.answered(question: id, isApproved: isApproved, by: name, reason: reason)))
+            next = "holdfast status --watch"
+        case .announcement:
+            record(.question(.answered(question: id, isApproved: isApproved, by: name, reason: reason)))
+            next = "holdfast incidents"
+        case .drill:
+            record(.question(.answered(question: id, isApproved: isApproved, by: name, reason: reason)))
+            next = "holdfast drill list"
+        case .step(let execution, _):
+            advance(execution, .answered(id, isApproved: isApproved, by: name, reason: reason))
+            next = "holdfast executions follow \(execution)"
+        }
+        answer(request, .done, isApproved ? "\(id) is approved; watch it: \(next)" : "\(id) is rejected")
+    }
+}
+
+extension OperatorCommand {
+    fileprivate func executionOrder(by name: OperatorName) -> (ExecutionID, Execution.Event)? {
+        if case .abort(let id, let reason) = self { return (id, .abortRequested(by: name, reason: reason)) }
+        if case .retry(let id, let step, let reason) = self {
+            return (id, .retryRequested(step, by: name, reason: reason))
+        }
+        if case .skip(let id, let step, let reason) = self {
+            return (id, .skipRequested(step, by: name, reason: reason))
+        }
+        return nil
+    }
+}
+
+// A server and the one that takes its place in the same region are under the same lease. Only the fence of the old
+// server keeps both from taking writes at once, now or when its host is back. Where a person skips that fence, the old
+// server's agent must get no lease any more (rule S1).
+extension Recovery {
+    /// Why a step may not be skipped yet, if it is such a fence.
+    private func danger(ofSkipping step: StepID, of state: ExecutionState) -> String? {
+        let header = state.header
+        guard state.phase == .forward, let hook = state.hookThatFencesForSuccessor(step),
+            let plan = cluster.applications[header.application]?.plan, plan.fencing == .lease
+        else { return nil }
+        guard !monitoring.hasNewcomers(in: header.source) else {
+            return
+                "an agent in \(header.source) has just connected, and may guard the old server: try again in a moment"
+        }
+        let guardians = cluster.agents.filter { agent, enrolled in
+            enrolled.region == header.source && monitoring.agents[agent]?.hello.map { $0.hooks.contains(hook) } ?? true
+        }
+        let undrained = guardians.filter { !$0.value.isDrained }.keys.sorted().map {
+            "holdfast agents drain \($0) --reason …"
+        }
+        guard undrained.isEmpty else {
+            return """
+                the old server may take writes beside its replacement, now or when its host is back: run \
+                \(undrained.joined(separator: ", ")) first, so that it gets no lease until the server has rejoined
+                """
+        }
+        guard context.isMajorityThere else {
+            return "too few controllers are connected: the others may not know that its agent is drained"
+        }
+        // The others hear of the drain when it is committed.
+        let rest =
+            guardians.keys.compactMap { monitoring.leases.drainedSince[$0] }
+            .map { now.instant.duration(to: $0 + QuorumWatch.doubt + longestHold(of: plan)) }.max() ?? .zero
+        return rest > .zero
+            ? "the last lease of its drained agent may last for \(rest.text) more: skip the step after that" : nil
+    }
+
+    /// Why an agent may not get leases again yet.
+    func danger(ofUndraining agent: AgentID) -> String? {
+        guard cluster.agents[agent]?.mayHaveUnfencedServer == true else { return nil }
+        return """
+            a database on its host may take writes beside its replacement: run holdfast-agent database rejoin … there first, \
+            then holdfast agents undrain \(agent) --rejoined --reason …
+            """
+    }
+
+    /// A lease takes a majority: who stopped by plan may have left the guardian a longer grant.
+    fileprivate func longestHold(of plan: Plan) -> Duration {
+        let isLeftNothing = snapshot.controllerSet.isMajority { context.isThere($0) && snapshot.handOvers[$0] == nil }
+        return isLeftNothing
+            ? plan.longestHold : max(plan.longestHold, snapshot.longestWaitForHandOver(of: plan.application))
+    }
+}

@@ -1,0 +1,162 @@
+import Domain
+import OperatorAPI
+import Runbook
+
+// Moves that people order, and their dry runs. They pass the same gates as those that a scenario starts.
+extension Recovery {
+    /// Moves an application for a person. With a `drill`, that is what the person begins.
+    mutating func move(
+        _ order: MoveRequest,
+        of drill: DrillID? = nil,
+        for request: RequestNumber,
+        by name: OperatorName
+    ) {
+        guard let state = cluster.applications[order.application] else {
+            return answer(request, .usage, "there is no plan for \(order.application)")
+        }
+        guard state.openProposal == nil else {
+            return answer(request, .refused, "proposal \(state.lastProposal) of \(order.application) is open already")
+        }
+        if order.target == state.assignment.region, let unfinished = cluster.unfinishedMove(of: state) {
+            return finish(unfinished, state, order, for: request, by: name)
+        }
+        let target = order.target ?? (order.kind == .failback ? state.plan.home : nil)
+        let intent = Intent(application: order.application, cause: order.cause(by: name, for: drill), target: target)
+        if !order.dryRun { makeWay(for: intent) }
+        var (best, denials) = judge(intent, state)
+        for index in denials.indices where denials[index].gate == .targetHealth {
+            denials[index].reason += remark(onHealing: best ?? target, state)
+        }
+        var view = moveView(order, intent.cause, state, best, denials)
+        guard denials.isEmpty, let chosen = best else {
+            let reasons = denials.map(\.description).joined(separator: "; ")
+            return answer(request, .refused, "denied: \(reasons)", body: .move(view))
+        }
+        let warnings = warnings(ofNeedless: order, state) + warnings(ofObstaclesTo: intent.cause, state, to: chosen)
+        view.warnings = warnings.isEmpty ? nil : warnings
+        let needless = warnings.map { "; \($0)" }.joined()
+        if order.dryRun {
+            return answer(request, .done, "would move \(order.application) to \(chosen)\(needless)", body: .move(view))
+        }
+        (view.preparation, view.proposal) = begin(intent, moveTo: chosen)
+        if view.preparation != nil {
+            let source = state.assignment.region
+            let message = "preparing to move \(order.application) to \(chosen); it stays active in \(source) meanwhile"
+            return answer(request, .done, message, body: .move(view))
+        }
+        answer(request, .done, "moving \(order.application) to \(chosen)\(needless)", body: .move(view))
+    }
+
+    /// When a target that has healed may be healthy; nothing where that is not in sight.
+    private func remark(onHealing target: RegionID?, _ state: ApplicationState) -> String {
+        guard let target, let suspected = monitoring.suspected(target, of: state), suspected.verdict == .healthy else {
+            return ""
+        }
+        let wait = Duration.seconds((suspected.at - now.instant).components.seconds + 1)
+        return ", and may be healthy in \(wait.text): try again then"
+    }
+
+    /// A failover may lose data; from a healthy region there is a better way.
+    private func warnings(ofNeedless order: MoveRequest, _ state: ApplicationState) -> [String] {
+        let source = state.assignment.region
+        guard order.kind == .failover, monitoring.standingVerdict(on: source, of: order.application) == .healthy,
+            monitoring.suspected(source, of: state) == nil
+        else { return [] }
+        return ["\(source) is healthy: holdfast switchover \(order.application) would wait for its last writes"]
+    }
+
+    /// What does not deny the move, for a person who may have another way.
+    private func warnings(ofObstaclesTo cause: FailoverCause, _ state: ApplicationState, to target: RegionID)
+        -> [String]
+    {
+        guard let scenario = state.plan.movingScenario(for: cause) else { return [] }
+        let found = obstacles(inRunbookOf: scenario, state, to: target) + gapsInFences(state)
+        let ahead = otherStandbys(than: target, for: cause, state).filter(\.isAhead).map { $0.summary(beside: target) }
+        let risk = cause.permitsRollback ? rollback(to: target, state).map { ["it is a rollback: \($0.risk)"] } : nil
+        return (risk ?? []) + ahead + found.map(\.view.summary)
+            + monitoring.archivingWarnings(of: state, movingTo: target)
+    }
+
+    /// Begins a move that nothing denies: with what can be prepared, or else with the proposal.
+    mutating func begin(
+        _ intent: Intent,
+        moveTo target: RegionID
+    ) -> (preparation: ExecutionID?, proposal: ProposalNumber?) {
+        if let preparation = prepare(intent, moveTo: target) { return (preparation, nil) }
+        return (nil, open(intent, to: target))
+    }
+
+    /// Runs the runbook again of a move that ended before it activated the application. The epoch has moved already.
+    private mutating func finish(
+        _ move: ExecutionHeader,
+        _ state: ApplicationState,
+        _ order: MoveRequest,
+        for request: RequestNumber,
+        by name: OperatorName
+    ) {
+        let (application, region) = (order.application, state.assignment.region)
+        if let freeze = cluster.freeze(of: application, at: now.wall) {
+            return answer(request, .refused, "denied: frozen by \(freeze.by): \(freeze.reason)")
+        }
+        if state.isActiveRegionJudgedLost, !order.overrides.contains(.targetHealth) {
+            let advice = bestRollback(of: state)?.offer ?? "see holdfast status"
+            let remedy = "to try it all the same, add --override \(GateOverride.targetHealth.rawValue)"
+            return answer(request, .refused, "denied: \(region) is lost (\(remedy)); \(advice)")
+        }
+        guard var scenario = state.plan.scenario(move.scenario), scenario.movesRegion else {
+            return answer(
+                request,
+                .refused,
+                "the plan has no scenario \(move.scenario) that moves \(application) any more"
+            )
+        }
+        var view = moveView(order, order.cause(by: name), state, region, [])
+        // Programs of operators follow the execution that comes after this epoch.
+        (view.source, view.epoch) = (move.source, Epoch(state.assignment.epoch.rawValue - 1))
+        // The region is fenced, and what was lost is lost.
+        (view.steps, view.stepsBeforeFence) = (scenario.runbook.map(\.id), nil)
+        (view.loss, view.waitsForLastWrite) = (nil, nil)
+        let what = "\(scenario.id) again, to finish the move to \(region)"
+        guard !order.dryRun else { return answer(request, .done, "would run \(what)", body: .move(view)) }
+        var passedOver: [PreparedStep] = []
+        if move.isRollback { (scenario, passedOver) = scenario.rollingBack(from: move.source, at: now.wall) }
+        let prepared = passedOver + (cluster.executions[move.id]?.state.promotions(in: scenario.runbook) ?? [])
+        start(
+            scenario,
+            for: application,
+            from: move.source,
+            to: region,
+            epoch: state.assignment.epoch,
+            kind: .manual,
+            order: Attribution(by: name, reason: order.reason),
+            prepared: prepared.isEmpty ? nil : prepared
+        )
+        answer(request, .done, "running \(what)", body: .move(view))
+    }
+
+    private func moveView(
+        _ order: MoveRequest,
+        _ cause: FailoverCause,
+        _ state: ApplicationState,
+        _ target: RegionID?,
+        _ denials: [Denial]
+    ) -> MoveView {
+        let wait = snapshot.longestWaitForHandOver(of: order.application)
+        let scenario = state.plan.movingScenario(for: cause)
+        let early = state.stepsBeforeFence(for: cause).map(\.id)
+        return MoveView(
+            application: order.application,
+            source: state.assignment.region,
+            target: target,
+            epoch: state.assignment.epoch,
+            isDryRun: order.dryRun,
+            denials: denials,
+            steps: scenario?.runbook.map(\.id) ?? [],
+            stepsBeforeFence: early.isEmpty ? nil : early,
+            loss: target.flatMap { loss(in: $0, state) },
+            waitsForLastWrite: scenario?.waitsForLastWrite,
+            longestWait: wait > .zero ? wait : nil,
+            proposal: nil
+        )
+    }
+}

@@ -1,0 +1,97 @@
+import Domain
+import OperatorAPI
+
+/// Who may use the API, and which orders with a key were carried out.
+package struct Access: Sendable {
+    /// By their digests. Those that have ended stay until they are removed, so that their holders learn what is wrong.
+    private var tokens: [String: TokenView] = [:]
+    /// The oldest first.
+    private var orders: [(key: IdempotencyKey, answer: String)] = []
+
+    var allTokens: [TokenView] { tokens.values.sorted { $0.name < $1.name } }
+
+    func order(like key: IdempotencyKey) -> (key: IdempotencyKey, answer: String)? {
+        orders.last { $0.key.text == key.text && $0.key.by == key.by }
+    }
+
+    mutating func apply(_ event: AccessEvent, at time: Timestamp) {
+        switch event {
+        case .tokenAdded(let name, let digest, let role, let until, let by, _):
+            remove(name)
+            tokens[digest] = TokenView(name: name, may: role, until: until, addedBy: by, addedAt: time)
+        case .tokenRemoved(let name, _, _): remove(name)
+        case .orderTaken(let key, let answer):
+            orders.append((key, answer))
+            if orders.count > Self.mostOrders { orders.removeFirst() }
+        }
+    }
+
+    /// A backup does not know which were removed after it.
+    mutating func removeAllTokens() { tokens = [:] }
+
+    private mutating func remove(_ name: TokenName) { tokens = tokens.filter { $0.value.name != name } }
+
+    private static let mostOrders = 1000
+}
+
+extension Access {
+    package enum Admission: Hashable, Sendable {
+        /// With the name for the journal.
+        case admitted(OperatorName)
+        case refused(OperatorAnswer)
+    }
+
+    /// The one place where roles are checked: the command line, the console and the API all come here.
+    ///
+    /// - Parameters:
+    ///   - command: what is asked or ordered.
+    ///   - name: from the certificate of the connection.
+    ///   - role: from the same.
+    ///   - digest: of the token that was shown, if one was.
+    ///   - now: the time of day.
+    /// - Returns: in whose name it is done, or why not.
+    package func admission(
+        of command: OperatorCommand,
+        by name: OperatorName,
+        may role: OperatorRole,
+        showing digest: String?,
+        at now: Timestamp
+    ) -> Admission {
+        let needed = command.needs.rawValue
+        let token = digest.flatMap { tokens[$0] }
+        if digest != nil, let refusal = Self.refusal(of: token, for: command, at: now) { return .refused(refusal) }
+        guard command.needs <= role else {
+            let message = """
+                this needs the role \(needed), and the certificate of \(name) may only \(role.rawValue); \
+                to get one: holdfast pki issue operator \(name) --renew --may \(needed)
+                """
+            return .refused(OperatorAnswer(refusal: .role, message))
+        }
+        return .admitted(token?.name.holder ?? name)
+    }
+
+    private static func refusal(of token: TokenView?, for command: OperatorCommand, at now: Timestamp)
+        -> OperatorAnswer?
+    {
+        let remedy = "holdfast token add NAME --may \(command.needs.rawValue) --for 90d"
+        guard let token else {
+            return OperatorAnswer(refusal: .token, "the token is not known, or was removed; to get one: \(remedy)")
+        }
+        guard now < token.until else {
+            return OperatorAnswer(
+                refusal: .token,
+                "the token \(token.name) ended at \(token.until.text); to get another: \(remedy)"
+            )
+        }
+        guard command.needs <= token.may else {
+            let lack =
+                "this needs the role \(command.needs.rawValue), and the token \(token.name) may only \(token.may.rawValue)"
+            return OperatorAnswer(refusal: .role, "\(lack); to get one: \(remedy)")
+        }
+        guard case .addToken(_, _, _, let lasts, _) = command, lasts > token.until - now else { return nil }
+        return OperatorAnswer(
+            refusal: .role,
+            "the token \(token.name) ends at \(token.until.text), and adds none that lasts longer"
+        )
+    }
+}

@@ -1,0 +1,72 @@
+/// The state that an agent keeps on disk for one application, across reboots.
+package struct HighestSeen: Hashable, Codable, Sendable {
+    package var application: ApplicationID
+    package var epoch: Epoch
+    /// The highest term that gave an order for it.
+    package var term: Term
+
+    package init(application: ApplicationID, epoch: Epoch = 0, term: Term = 0) {
+        self.application = application
+        self.epoch = epoch
+        self.term = term
+    }
+}
+
+/// A lease that a process leaves to its successor on the same boot: absolute deadlines, by controller.
+package struct InheritedLease: Hashable, Codable, Sendable {
+    package var application: ApplicationID
+    package var epoch: Epoch
+    package var controllerSet: ControllerSetDescription
+    package var deadlines: [ControllerID: Instant]
+    /// The promotions that the fence was kept closed for; `nil` where it was open.
+    package var awaitedPromotions: [HookName]?
+
+    package init(
+        application: ApplicationID,
+        epoch: Epoch,
+        controllerSet: ControllerSetDescription,
+        deadlines: [ControllerID: Instant],
+        awaitedPromotions: [HookName]? = nil
+    ) {
+        self.application = application
+        self.epoch = epoch
+        self.controllerSet = controllerSet
+        self.deadlines = deadlines
+        self.awaitedPromotions = awaitedPromotions
+    }
+}
+
+/// All that an agent remembers at its start.
+package struct SavedLeaseState: Hashable, Sendable {
+    /// The number of this process: higher than its predecessors', and not one that was ever used.
+    package var process: ProcessNumber
+    package var seen: [HighestSeen]
+    /// Empty after a reboot.
+    package var inherited: [InheritedLease]
+
+    package init(process: ProcessNumber, seen: [HighestSeen] = [], inherited: [InheritedLease] = []) {
+        self.process = process
+        self.seen = seen
+        self.inherited = inherited
+    }
+}
+
+extension ProcessNumber {
+    /// The lowest number of an agent's process that begins then.
+    ///
+    /// An agent whose disk was lost, or restored from a backup, must never reuse the number of an earlier process: what
+    /// a controller knows of that process would pass for a statement of this one (safety contract, 3.1 rule 3).
+    package static func first(at time: Timestamp) -> ProcessNumber {
+        ProcessNumber(UInt64(max(0, time.milliseconds / 1000)))
+    }
+}
+
+/// The result of closing a closed fence again.
+package enum ClosedAgain: Hashable, Sendable {
+    /// It was as it should be, or the fence cannot tell.
+    case wasClosed
+    /// Writes were possible; now they are not.
+    case wasOpen
+    /// It could not be closed: writes may be possible.
+    case failed
+}

@@ -1,0 +1,186 @@
+import Domain
+
+/// What one look finds of the backups of a region.
+struct BackupInventory: Hashable, Sendable {
+    /// What a server's archived log adds to its backups.
+    struct Log: Hashable, Sendable {
+        /// When the last segment that continues the newest backup was archived; `nil` if there is none yet.
+        var reaches: Timestamp?
+        /// The oldest backup from which the log is complete to its end.
+        var oldest: Backup?
+        /// The newest segment that is missing although later ones exist.
+        var gap: String?
+        /// `nil` while no log is archived.
+        var archive: LogArchive?
+    }
+
+    /// The complete ones, the oldest first.
+    var whole: [Backup]
+    /// Those that are being written, or were interrupted.
+    var unfinished: [String]
+    /// `nil` where no log is archived.
+    var log: Log?
+
+    /// An incremental backup counts only with its whole chain of predecessors. Where its label cannot be read, at least
+    /// one older backup must exist.
+    mutating func leaveOutBrokenChains() {
+        var complete: [Backup] = []
+        for backup in whole {
+            if case .incremental(let since) = backup.kind {
+                let isThere = since.map { start in complete.contains { $0.log == start } } ?? !complete.isEmpty
+                guard isThere else {
+                    unfinished.append("\(backup.name), an incremental backup without its predecessor,")
+                    continue
+                }
+            }
+            complete.append(backup)
+        }
+        whole = complete
+    }
+
+    /// How much would be lost if the newest backup were restored now.
+    func loss(at now: Timestamp) -> Duration? {
+        whole.last.map { newest in
+            let reaches = max(newest.begin, log?.reaches ?? newest.begin)
+            return max(now - reaches, .zero)
+        }
+    }
+
+    /// How far back a restore is possible.
+    func depth(at now: Timestamp) -> Duration? {
+        let oldest = log == nil ? whole.first : log?.oldest
+        return oldest.map { now - $0.end }
+    }
+
+    /// What would have been lost just before a backup was complete, at the better of the last two times: a single late
+    /// backup is over, but two in a row show how they are made. Where the log is archived, this does not matter.
+    var usualLoss: Duration? {
+        guard log == nil, whole.count > 2 else { return nil }
+        return zip(whole, whole.dropFirst()).suffix(2).map { $1.end - $0.begin }.min()
+    }
+
+    /// The expected size of the newest backup: the median of those before it. An incremental one may have any size.
+    var usualBytes: Int64? {
+        guard whole.last?.kind == .full else { return nil }
+        let sizes = whole.dropLast().filter { $0.kind == .full }.suffix(Self.compared).map(\.bytes).sorted()
+        return sizes.isEmpty ? nil : sizes[sizes.count / 2]
+    }
+
+    private static let compared = 7
+
+    /// Everything that is wrong with them.
+    func complaints(by limits: BackupLimits, at now: Timestamp) -> [String] {
+        guard let newest = whole.last else {
+            let begun = unfinished.last.map { "; \($0) is incomplete" } ?? ""
+            return ["there is no backup\(begun)"]
+        }
+        return [complaint(about: newest, limits.size), lossComplaint(limits, at: now), depthComplaint(limits, at: now)]
+            .compactMap { $0 }
+    }
+
+    private func complaint(about newest: Backup, _ share: Int) -> String? {
+        guard newest.bytes > 0 else { return "the newest backup, \(newest.name), is empty" }
+        guard let usual = usualBytes, newest.bytes * 100 < usual * Int64(share) else { return nil }
+        return "the newest backup, \(newest.name), has \(newest.bytes.asSize), those before it \(usual.asSize)"
+    }
+
+    private func lossComplaint(_ limits: BackupLimits, at now: Timestamp) -> String? {
+        guard let limit = limits.age, let loss = loss(at: now) else { return nil }
+        guard loss <= limit else { return "a restore would lose \(loss.rough), the limit is \(limit.text)\(hint)" }
+        guard let usual = usualLoss, usual > limit else { return nil }
+        return "just before the next backup is complete a restore would lose \(usual.rough), the limit is \(limit.text)"
+    }
+
+    private var hint: String {
+        guard let log else { return "" }
+        if let gap = log.gap { return "; the archived log lacks \(gap)" }
+        return log.reaches == nil ? "; no archived log follows the newest backup" : ""
+    }
+
+    private func depthComplaint(_ limits: BackupLimits, at now: Timestamp) -> String? {
+        guard let limit = limits.depth else { return nil }
+        let gap = log?.gap.map { ": the archived log lacks \($0)" } ?? ""
+        guard let depth = depth(at: now) else { return "no restore to an earlier time is possible\(gap)" }
+        return depth < limit ? "restores reach back only \(depth.rough), not \(limit.text)\(gap)" : nil
+    }
+
+    func summary(at now: Timestamp) -> String {
+        guard let newest = whole.last, let loss = loss(at: now) else { return "no backup" }
+        let depth = depth(at: now).map { ", restores reach back \($0.rough)" } ?? ""
+        let size = newest.bytes.asSize
+        return "\(whole.count) backups, the newest with \(size); a restore would lose \(loss.rough)\(depth)"
+    }
+
+    func figures(at now: Timestamp) -> [String: Double] {
+        var figures = ["backups": Double(whole.count), "unfinished_backups": Double(unfinished.count)]
+        figures["newest_bytes"] = whole.last.map { Double($0.bytes) }
+        figures["newest_age_seconds"] = whole.last.map { (now - $0.begin).inSeconds }
+        figures["depth_seconds"] = depth(at: now)?.inSeconds
+        figures[ReplicationFigure.restorable.rawValue] = loss(at: now)?.inSeconds
+        return figures
+    }
+}
+
+extension BackupInventory.Log {
+    /// What an archive adds to the backups.
+    ///
+    /// - Parameters:
+    ///   - archive: `nil` while there is none.
+    ///   - backups: the complete ones, the oldest first.
+    ///   - time: when a segment was archived.
+    init(
+        _ archive: LogArchive?,
+        after backups: [Backup],
+        time: (LogArchive, LogArchive.Segment) -> Timestamp?
+    ) {
+        self.archive = archive
+        guard let archive else { return }
+        let runs = backups.compactMap { backup in backup.log.map { (backup, archive.run(from: $0)) } }
+        reaches = runs.last?.1.last.flatMap { time(archive, $0) }
+        oldest = runs.first { $0.1.missing == nil && $0.1.last != nil }?.0
+        gap = runs.last { $0.1.missing != nil }?.1.missing.map(archive.name)
+    }
+}
+
+/// What a check of backups demands.
+package struct BackupLimits: Hashable, Sendable {
+    /// How much a restore may lose.
+    var age: Duration?
+    /// How far back a restore must be possible.
+    var depth: Duration?
+    /// The least size of the newest backup, in percent of its predecessors' size.
+    var size: Int
+
+    package init(age: Duration? = nil, depth: Duration? = nil, size: Int = 50) {
+        self.age = age
+        self.depth = depth
+        self.size = size
+    }
+
+    package init(_ parameters: Parameters) {
+        func duration(_ name: String) -> Duration? { parameters[name]?.scalarText.flatMap { Duration(text: $0) } }
+        let size = parameters["size_below"]?.scalarText.flatMap { Int($0) }
+        self.init(age: duration("age_above"), depth: duration("keep"), size: size ?? BackupLimits().size)
+    }
+}
+
+extension Duration {
+    fileprivate var inSeconds: Double { Double(wholeMilliseconds) / 1000 }
+
+    /// Rounded for people: a duration of days needs no seconds.
+    var rough: String {
+        let seconds = wholeMilliseconds / 1000
+        let unit: Int64 = seconds >= 2 * 86_400 ? 3600 : seconds >= 2 * 3600 ? 60 : 1
+        return Duration.seconds(seconds / unit * unit).text
+    }
+}
+
+extension Int64 {
+    /// For people, in the unit with the fewest digits.
+    var asSize: String {
+        let units = ["bytes", "kB", "MB", "GB", "TB"]
+        var (size, unit) = (self, 0)
+        while size >= 10_000, unit < units.count - 1 { (size, unit) = (size / 1000, unit + 1) }
+        return "\(size) \(units[unit])"
+    }
+}

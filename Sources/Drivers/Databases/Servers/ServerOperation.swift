@@ -1,0 +1,302 @@
+import AgentFile
+import AgentState
+import Domain
+import Host
+import Ports
+import PostgreSQL
+
+/// An order to a server of this host, with everything that is needed to carry it out.
+package struct ServerOperation: Sendable {
+    /// The connection string of the server.
+    let place: String
+    let definition: ServerDefinition
+    /// Prints a line, as hooks do.
+    let print: @Sendable (String) -> Void
+    /// The name of its database in agent.yaml.
+    let name: DatabaseName
+    private let origin: HookOrigin?
+    private let directories: AgentDirectories
+    private let environment: [String: String]
+    /// Why it is given, where no execution gives it.
+    private var cause = "by hand"
+
+    /// - Parameters:
+    ///   - database: the database whose server it is.
+    ///   - name: the name of the database in agent.yaml.
+    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - directories: where the agent keeps its state.
+    ///   - environment: the variables of the agent.
+    ///   - print: prints a line.
+    /// - Throws: ``PortError/Code/rejected`` when agent.yaml does not say how, or a connection string cannot be read.
+    package init(
+        on database: DatabaseDefinition,
+        named name: DatabaseName,
+        for origin: HookOrigin?,
+        knowing directories: AgentDirectories,
+        environment: [String: String],
+        print: @escaping @Sendable (String) -> Void
+    ) throws(PortError) {
+        guard database.rds == nil else {
+            throw PortError(.rejected, "database \(name) is on RDS, for which there are only promote, fence and rejoin")
+        }
+        guard let definition = database.server else {
+            let message =
+                "databases.\(name).server is missing: add it, with the commands that stop and start the server"
+            throw PortError(.rejected, message)
+        }
+        place = try database.place.connectionString(of: name, in: environment)
+        self.definition = definition
+        self.name = name
+        self.origin = origin
+        self.directories = directories
+        self.environment = environment
+        self.print = print
+    }
+
+    var isByHand: Bool { origin == nil }
+    /// When it was given, and by whom, for people.
+    var reason: String { "\(SystemTime().wall) \(origin.map { "by \($0.execution)" } ?? cause)" }
+
+    /// The same as an order of the agent itself.
+    func because(_ cause: String) -> ServerOperation {
+        var order = self
+        order.cause = cause
+        return order
+    }
+
+    func files(within limit: Duration? = nil) -> ServerFiles { ServerFiles(definition, within: limit, tell: print) }
+
+    /// The servers that this one follows, or that follow it.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` when agent.yaml does not name them.
+    func others() throws(PortError) -> ConnectionString {
+        guard let source = definition.source else {
+            let message =
+                "databases.\(name).server does not say where the other server is: set source_dsn_file there"
+            throw PortError(.rejected, message)
+        }
+        let text = try source.connectionString(of: name, in: environment)
+        do throws(PostgresFailure) { return try ConnectionString(text) } catch {
+            throw PortError(.rejected, "databases.\(name).server.\(definition.sourceKey): \(error.message)")
+        }
+    }
+
+    /// The one that takes writes now.
+    func newestSource() throws(PostgresFailure) -> ReplicationSource {
+        let others: ConnectionString
+        do throws(PortError) { others = try self.others() } catch { throw PostgresFailure(.unusable, error.message) }
+        return try ReplicationSource.newest(of: others, within: Self.patience)
+    }
+
+    // MARK: Conditions
+
+    /// Whether an agent of this host holds the write lease of the application whose data the server has.
+    func holdsLease() throws(PortError) -> Bool {
+        try LeaseRecord.read(directories.leaseFile(definition.application)).map { $0.end > SystemTime().instant }
+            ?? false
+    }
+
+    /// An order that waited for long may be out of date: nothing is done under an epoch that has ended (rule S3).
+    func requireCurrentEpoch() throws(PortError) { try origin?.requireCurrentEpoch(in: directories) }
+
+    /// Refuses a server whose data are not in the directory that agent.yaml names, which would otherwise show only
+    /// after it was stopped. A server that does not answer soon, or may not tell, passes.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` where they are elsewhere.
+    package func requireOwnData() throws(PortError) {
+        if let mistake = definition.mistakenData(of: place, named: name) { throw PortError(.rejected, mistake) }
+    }
+
+    // MARK: Looking
+
+    func look() throws(PostgresFailure) -> ReplicationState {
+        try ReplicationState(of: place, within: Self.patience)
+    }
+
+    /// Whether that server's log arrives here. Where the log does not reach back far enough, the connection ends as
+    /// soon as it has begun.
+    func isFollowing(_ leader: ReplicationSource) async -> Bool {
+        guard let standby = standby(of: leader) else { return false }
+        await Pace().pause()
+        // This holds however far away the source is: a look at it takes longer than its refusal.
+        guard let source = try? ReplicationSource(at: leader.place, within: Self.patience),
+            !source.lacks(writesOf: standby)
+        else { return false }
+        return self.standby(of: leader)?.receiver?.process == standby.receiver?.process
+    }
+
+    /// This server, if that one's log arrives here at the moment.
+    private func standby(of leader: ReplicationSource) -> ReplicationState.Standby? {
+        guard case .standby(let standby)? = try? look(), standby.system == leader.system,
+            let receiver = standby.receiver, receiver.status == "streaming", receiver.source == leader.address,
+            // The source may have been replaced in turn.
+            let timeline = receiver.timeline, timeline >= leader.timeline
+        else { return nil }
+        return standby
+    }
+
+    /// Waits for the server that takes writes, which may be about to be promoted.
+    ///
+    /// - Parameter isSettled: whether its files must show its timeline too.
+    /// - Returns: that server.
+    /// - Throws: ``PortError/Code/rejected`` where waiting does not help.
+    func leader(isSettled: Bool = false) async throws(PortError) -> ReplicationSource {
+        var pace = Pace()
+        while true {
+            var news =
+                "waiting for the source's first checkpoint since its promotion; with the role pg_checkpoint the agent could request one"
+            do throws(PostgresFailure) {
+                let leader = try newestSource()
+                guard isSettled else { return leader }
+                if try leader.settle(within: Self.longestCheckpoint) { return leader }
+            } catch {
+                guard error.mayPass else { throw PortError(.rejected, "the source: \(error.message)") }
+                news = "waiting for the source: \(error.message)\((try? others())?.noteOnAddress ?? "")"
+            }
+            if pace.isDue { print(news) }
+            await pace.pause()
+        }
+    }
+
+    /// Waits until this server follows that one.
+    ///
+    /// - Parameters:
+    ///   - leader: the server to follow.
+    ///   - confirm: throws where that will never happen.
+    /// - Returns: whether it follows; false where the source no longer has the log that this server needs.
+    /// - Throws: what `confirm` throws.
+    func waitUntilFollowing(
+        _ leader: ReplicationSource,
+        confirm: () async throws(PortError) -> Void = {}
+    ) async throws(PortError) -> Bool {
+        let files = files()
+        // An archive may need long for a segment.
+        let hasArchive = await files.setting("restore_command") != ""
+        let segmentBytes = hasArchive ? nil : (try? await files.control())?.segmentBytes
+        var pace = Pace()
+        var halt: (place: LogPosition, since: Instant)?
+        var (absence, lastConnection) = (Instant?.none, SystemTime().instant)
+        while await !isFollowing(leader) {
+            try await confirm()
+            let (now, place) = (SystemTime().instant, place(of: files, segmentBytes))
+            if place != halt?.place { halt = place.map { ($0, now) } }
+            if let halt, now - halt.since >= Self.longestHalt {
+                guard (try? leader.hasLog(from: halt.place, within: Self.patience)) != false else { return false }
+                try requireNothingLost(by: leader)
+            }
+            if pace.isDue {
+                // One that cannot be asked may well have its connection.
+                let isCut = if case .standby(let standby)? = try? look() { !standby.isReceiving } else { false }
+                if !isCut { lastConnection = now }
+                let isWaiting = now - lastConnection > Self.longestGhost
+                try await files.provideSlot(at: leader.place, isWaiting: isWaiting)
+                let complaint = await files.complaint.map { "; its log says: \($0)" } ?? ""
+                print("waiting for this server to follow the source: \(progress)\(complaint)")
+                absence = (try? await files.isRunning()) == false ? absence ?? now : nil
+                if let absence, now - absence >= Self.longestAbsence {
+                    throw PortError(.rejected, "the server does not run: its log says why")
+                }
+            }
+            await pace.pause()
+        }
+        return true
+    }
+
+    /// Tests whether the server can log in to that one. What only the agent can read is handed on to it.
+    ///
+    /// - Returns: the source, with the connection string for the server.
+    /// - Throws: why it cannot log in.
+    func admitted(to source: ReplicationSource) async throws(PortError) -> ReplicationSource {
+        var (leader, since) = (source, Instant?.none)
+        while let refusal = await files().refusal(by: leader.place) {
+            if leader.place == source.place {
+                leader.place = try await files().handOn(source)
+                if leader.place != source.place { continue }
+            }
+            // A source that does not answer is waited for.
+            if (try? newestSource()) != nil { since = since ?? SystemTime().instant }
+            guard since.map({ SystemTime().instant - $0 < Self.longestRefusal }) ?? true else {
+                throw PortError(
+                    .rejected,
+                    "this server cannot log in to the source as databases.\(name).server.\(definition.sourceKey) says, "
+                        + "though the agent can: \(refusal)"
+                )
+            }
+            await Pace().pause()
+        }
+        return leader
+    }
+
+    /// Says why an order counts as not carried out.
+    func tellNotDone() {
+        do throws(PostgresFailure) { print("not done: \(try look().role)") } catch {
+            print("not done: \(error.message)")
+        }
+    }
+
+    func tellFollowing(_ leader: ReplicationSource) {
+        print("::output timeline=\(leader.timeline)")
+        print("follows the source on timeline \(leader.timeline)")
+    }
+
+    /// How far it has received the log, if it lacks more. A server that takes no connections yet shows which segment it
+    /// waits for.
+    private func place(of files: ServerFiles, _ segmentBytes: UInt64?) -> LogPosition? {
+        guard let state = try? look() else {
+            return segmentBytes.flatMap { bytes in
+                ServerProcesses(data: files.data).awaitedSegment
+                    .flatMap { LogArchive.Segment($0, segmentBytes: bytes) }
+                    .map { LogPosition(bytes: $0.number * bytes) }
+            }
+        }
+        guard case .standby(let standby) = state, standby.hasAsked else { return nil }
+        return standby.received
+    }
+
+    private func requireNothingLost(by leader: ReplicationSource) throws(PortError) {
+        guard case .standby(let standby)? = try? look(),
+            let source = try? ReplicationSource(at: leader.place, within: Self.patience),
+            source.lacks(writesOf: standby)
+        else { return }
+        let remedy = "to go on without them: holdfast-agent database rejoin \(name)"
+        throw PortError(.rejected, "the source lacks writes that this server has; \(remedy)")
+    }
+
+    private var progress: String {
+        do throws(PostgresFailure) {
+            switch try look() {
+            case .primary: return "it takes writes; was another one started?"
+            case .fenced(let fenced): return "it is fenced (\(fenced.reason)); was another one started?"
+            case .standby(let standby):
+                guard let received = standby.received, let replayed = standby.replayed else {
+                    return "it has received nothing yet"
+                }
+                return "received up to \(received), \(replayed.gap(to: received)) bytes of it not applied yet"
+            }
+        } catch {
+            return error.message
+        }
+    }
+
+    /// How long one look may take.
+    static let patience = Duration.seconds(10)
+    /// A standby tries every 5 s (`wal_retrieve_retry_interval`), and may have an archive to get its log from.
+    private static let longestHalt = Duration.seconds(10)
+    /// The supervisor of the server may be about to start it again.
+    private static let longestAbsence = Duration.seconds(30)
+    /// Its connections may all be in use for a moment.
+    private static let longestRefusal = Duration.seconds(15)
+    /// A source notices after 60 s that a standby is gone (`wal_sender_timeout`).
+    private static let longestGhost = Duration.seconds(70)
+    /// A fence also asks where the data are, and must not be held up by that.
+    private static let shortPatience = Duration.milliseconds(500)
+    private static let longestCheckpoint = Duration.seconds(600)
+}
+
+extension ReplicationSource {
+    /// A source sends only what is on its disk. If a standby has more, the source was restored since, and may have gone
+    /// on differently.
+    fileprivate func lacks(writesOf standby: ReplicationState.Standby) -> Bool {
+        timeline == standby.timeline && standby.received.map { $0 > end } ?? false
+    }
+}

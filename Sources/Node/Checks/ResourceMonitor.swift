@@ -1,0 +1,143 @@
+import AgentFile
+import AgentState
+import Domain
+import FoundationEssentials
+import Host
+import Ports
+import PostgreSQL
+import Synchronization
+
+/// Finds what runs out on an agent's host, before it is needed.
+package final class ResourceMonitor: Sendable {
+    private let directories: AgentDirectories
+    private let databases: [DatabaseName: DatabaseDefinition]
+    private let environment: [String: String]
+    /// A server stops when its disk is full, and answers no one when its connections are used up: then the last look counts.
+    private let known = Mutex<[DatabaseName: ServerResources]>([:])
+
+    package init(
+        of directories: AgentDirectories,
+        databases: [DatabaseName: DatabaseDefinition],
+        environment: [String: String]
+    ) {
+        self.directories = directories
+        self.databases = databases
+        self.environment = environment
+    }
+
+    /// Looks at all of them.
+    package func supplies() async -> [HostResource] {
+        await withTaskGroup(of: Void.self) { group in
+            // One that hangs must not hold up the others.
+            for (name, database) in databases {
+                group.addTask { await DedicatedThread.run { self.look(at: name, database) } }
+            }
+        }
+        let servers = known.withLock { known in known.sorted { $0.key < $1.key }.map(\.value) }
+        let own = [
+            (directories.state, "this host can take over no application"),
+            (directories.runtime, "a restart of this agent can end the writes of its applications"),
+        ]
+        let disks = HostResource.disks(of: servers.flatMap(\.directories) + own)
+        return disks + servers.flatMap { [$0.connections].compactMap(\.self) + $0.slots }
+    }
+
+    private func look(at name: DatabaseName, _ database: DatabaseDefinition) {
+        var server = known.withLock { $0[name] } ?? ServerResources()
+        server.look(at: name, database, in: environment)
+        known.withLock { $0[name] = server }
+    }
+}
+
+/// What can run out of one server, as it was last seen.
+private struct ServerResources: Sendable {
+    var directories: [(path: String, use: String)] = []
+    var connections: HostResource?
+    var slots: [HostResource] = []
+
+    mutating func look(at name: DatabaseName, _ database: DatabaseDefinition, in environment: [String: String]) {
+        let place = database.hasPlace ? try? database.place.connectionString(of: name, in: environment) : nil
+        let disks =
+            database.server.map { ServerDisks(in: $0.data.path) }
+            ?? place.flatMap { ServerDisks(of: $0, within: Self.patience) }
+        if let disks { directories = disks.directories.map { ($0, "the database \(name) takes no writes") } }
+        guard let place else { return }
+        do throws(PostgresFailure) {
+            let state = try ServerState(of: place, writes: false, within: Self.patience)
+            connections = state.connections.map { HostResource(connectionsOf: name, $0, of: state.mostConnections) }
+        } catch {
+            if error.hasNoConnectionLeft { connections = HostResource(connectionsOf: name, 1, of: 1) }
+        }
+        guard let state = try? ReplicationState(of: place, within: Self.patience) else { return }
+        slots = state.slots.compactMap { HostResource(logFor: $0, of: name) }
+    }
+
+    private static let patience = Duration.seconds(5)
+}
+
+extension HostResource {
+    fileprivate init(connectionsOf name: DatabaseName, _ used: Int, of limit: Int) {
+        self.init(
+            subject: "the connections of database \(name)",
+            percentLeft: 100 * Double(max(limit - used, 0)) / Double(max(limit, 1)),
+            advice: "find out who keeps so many, or raise max_connections; others are turned away"
+        )
+    }
+
+    /// `nil` where the server sets no limit: then its disk does.
+    fileprivate init?(logFor slot: ReplicationState.Slot, of name: DatabaseName) {
+        guard let left = slot.bytesLeft, left + slot.retainedBytes > 0 else { return nil }
+        self.init(
+            subject: "the log for slot \(slot.name) of database \(name)",
+            percentLeft: 100 * Double(left) / Double(left + slot.retainedBytes),
+            enough: 50,
+            advice: """
+                its reader is far behind: start it, or raise max_slot_wal_keep_size; otherwise it loses changes, and a standby needs a new copy
+                """
+        )
+    }
+}
+
+/// The directories of a PostgreSQL server of this host that may be on disks of their own.
+struct ServerDisks: Sendable {
+    /// Its data directory first.
+    let directories: [String]
+
+    /// - Parameter data: the data directory.
+    init(in data: String) {
+        let links = data + "/pg_tblspc"
+        let tablespaces = (try? FileManager.default.contentsOfDirectory(atPath: links)) ?? []
+        directories = [data, data + "/pg_wal"] + tablespaces.sorted().map { "\(links)/\($0)" }
+    }
+
+    /// `nil` where its data are not on this host, or that is not known.
+    ///
+    /// - Parameters:
+    ///   - place: the connection string.
+    ///   - limit: how long the server may take to say where its data are.
+    init?(of place: String, within limit: Duration) {
+        guard let data = try? ServerState.dataDirectory(of: place, within: limit),
+            // Beside a server in a container, the host may have another one at the same path.
+            let control = OpenFile(at: data + "/global/pg_control")?.bytes(at: 0, atMost: 8), control.count == 8,
+            let system = try? ServerState.system(of: place, within: limit),
+            String(control.withUnsafeBytes { $0.loadUnaligned(as: UInt64.self) }) == system
+        else { return nil }
+        self.init(in: data)
+    }
+}
+
+extension ServerState {
+    /// Looks at a server as ``init(of:writes:within:)`` does. Where its disk is nearly full, it also tries whether an order would find room.
+    init(trying place: String, writes: Bool, within limit: Duration) throws(PostgresFailure) {
+        let deadline = ContinuousClock.now + limit
+        self = try ServerState(of: place, writes: writes, within: limit)
+        // It is not tried each time, because some servers log each file.
+        guard writing != nil, let data,
+            ServerDisks(in: data).directories.compactMap(DiskSpace.init).contains(where: { $0.free < Self.roomForAll })
+        else { return }
+        hasRoom = try? Self.growsFiles(at: place, within: deadline - .now)
+    }
+
+    /// With more, no order fails.
+    private static var roomForAll: UInt64 { 64 << 20 }
+}

@@ -1,0 +1,50 @@
+import ConfigurationFile
+import Domain
+import Host
+import Ports
+import PostgreSQL
+
+// What `holdfast-agent --check` reports about a fence. It changes nothing.
+
+extension FenceDefinition {
+    /// Of the fence that was made of this definition. It is neither closed nor opened.
+    package func findings(of fence: any Fence, in environment: [String: String]) async -> [SetupFinding] {
+        let key = "fences.\(fence.description.application)"
+        let commands = [close, open, extend, hardStop?.command].compactMap { $0?.words }
+        var defects = commands.compactMap { Command($0, user: user).defect(in: environment) }
+        if let fence = fence as? LayeredFence, let failure = await fence.ports.tryInstallation() {
+            defects.append("the kernel would not install it: \(failure)")
+        }
+        await (fence as? PostgresFence)?.look()
+        if let defect = fence.description.defect { defects.append(defect) }
+        // Some name the setting that is wrong.
+        guard defects.isEmpty else { return defects.map { .error($0.hasPrefix("\(key).") ? $0 : "\(key): \($0)") } }
+        let guarded =
+            switch kind {
+            case .nftables: "ports \((ports ?? []).map(String.init).joined(separator: ", "))"
+            case .command: "its commands"
+            case .postgres: "the tables of its database"
+            }
+        return [.ok("\(key): \(guarded), closed within \(fence.description.bound.text)")]
+            + (await gaps(of: fence.description.application, at: key))
+    }
+
+    /// What a fence in a database does not cover.
+    private func gaps(of application: ApplicationID, at key: String) async -> [SetupFinding] {
+        guard let text = try? connectionString(for: application) else { return [] }
+        let sight = await DedicatedThread.run { () -> TableFenceSetup.Sight? in try? TableFenceSetup(at: text).look() }
+        return (sight?.gaps ?? []).map { .warning("\(key): \($0)") }
+    }
+}
+
+extension FenceAudit {
+    /// Of a few samples.
+    package func findings(at key: String) async -> [SetupFinding] {
+        var findings = await run()
+        for _ in 0..<(hasServers ? 5 : 0) {
+            await DedicatedThread.pause(.milliseconds(50))
+            findings = await run()
+        }
+        return findings.gaps.map { .error("\(key): \($0)") } + findings.blindSpots.map { .warning("\(key): \($0)") }
+    }
+}

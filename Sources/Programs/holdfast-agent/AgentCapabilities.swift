@@ -1,0 +1,111 @@
+import Fences
+import Checks
+import Hooks
+import AgentFile
+import Domain
+import FoundationEssentials
+import Logging
+import Ports
+
+/// What agent.yaml gives to runbooks and checks on this host, without mistakes.
+struct AgentCapabilities {
+    /// Those of the file, and the agent's own for databases, backups, parameters and services.
+    let hooks: [HookName: HookDefinition]
+    let checks: LocalCheckRunner
+    let supplies: ResourceMonitor
+    let environment = ProcessInfo.processInfo.environment
+    let databases: [DatabaseName: DatabaseDefinition]
+    private let parameters: [ParameterName: ParameterDefinition]
+    private let services: [ServiceName: ServiceDefinition]
+
+    /// - Parameters:
+    ///   - file: its contents.
+    ///   - path: the file itself, which the agent's own hooks read too.
+    /// - Throws: ``PortError/Code/rejected`` naming the key to correct.
+    init(_ file: AgentConfiguration, in path: String) throws(PortError) {
+        databases = try file.databaseDefinitions
+        parameters = try file.parameterDefinitions
+        let (backups, hooks) = (try file.backupDefinitions, try file.hookDefinitions)
+        services = try file.serviceDefinitions
+        let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
+        let ownHooks = BuiltinActions(
+            program: program ?? CommandLine.arguments[0],
+            configuration: URL(filePath: path).path
+        )
+        self.hooks = hooks.merging(
+            ownHooks.definitions(
+                databases: databases,
+                backups: backups,
+                parameters: parameters,
+                services: services
+            )
+        ) { first, _ in first }
+        supplies = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
+        checks = LocalCheckRunner(
+            hooks: hooks,
+            databases: databases,
+            backups: backups,
+            services: services,
+            parameters: parameters,
+            environment: environment
+        )
+    }
+
+    /// Why the agent's own hooks would fail if they were ordered now, each by its name. It only looks, also at other services.
+    func findDefectsOfOwnHooks() async -> [HookName: String] {
+        await BuiltinActions.defects(
+            databases: databases,
+            parameters: parameters,
+            services: services,
+            in: environment
+        )
+    }
+
+    /// Hooks whose command cannot start now, as their files show.
+    var defectsOfCommands: [HookName: String] {
+        hooks.compactMapValues { $0.defect(in: environment) }
+    }
+
+    /// For each application, the hooks of promotions that its fence stays closed for.
+    func promotions(behind fences: [ApplicationID: FenceDefinition]) -> [ApplicationID: Set<HookName>] {
+        var promotions: [ApplicationID: Set<HookName>] = [:]
+        for (name, database) in databases {
+            guard let application = database.server?.application, let fence = fences[application],
+                database.isPromoted(behind: fence, named: name, in: environment)
+            else { continue }
+            promotions[application, default: []].insert(database.engine.hook(.promote, for: name))
+        }
+        return promotions
+    }
+
+    /// What each database of the file is like now, by a write.
+    func describeDatabases() async -> [DatabaseDescription] {
+        let described = await withTaskGroup(of: DatabaseDescription.self) { group in
+            for (name, database) in databases {
+                group.addTask { await checks.describe(name, of: database.server?.application) }
+            }
+            return await group.reduce(into: []) { $0.append($1) }
+        }
+        return described.sorted { $0.name < $1.name }
+    }
+
+    /// Logs what this host lacks of it.
+    func reportDefects(to logger: Logger) {
+        for (name, database) in databases.sorted(by: { $0.key < $1.key }) {
+            for defect in database.defects(of: name, in: environment) {
+                logger.warning("\(defect)")
+            }
+        }
+        for (name, parameter) in parameters { parameter.reportDefect(of: name, to: logger) }
+    }
+}
+
+extension Logger {
+    /// Logs the fences that get no lease.
+    func reportDefects(of fences: [any Fence]) {
+        for fence in fences.map(\.description) {
+            guard let defect = fence.defect else { continue }
+            error("fence cannot be used", metadata: ["application": "\(fence.application)", "reason": "\(defect)"])
+        }
+    }
+}

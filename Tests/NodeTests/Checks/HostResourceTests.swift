@@ -1,0 +1,45 @@
+import Domain
+import Foundation
+import TestSupport
+import Testing
+
+@testable import Checks
+@testable import AgentState
+
+/// What runs out on a host is told hours before, and not anew with each byte.
+@Suite struct HostResourceTests {
+    private func supply(_ percent: Double, enough: Double = 10) -> HostResource {
+        HostResource(subject: "the disk", percentLeft: percent, enough: enough, advice: "make room")
+    }
+
+    @Test func peopleAreToldInAFewStepsThatDoNotComeAndGo() {
+        var watch = ResourceTracker()
+        let looks: [(Double, String?)] = [
+            (40, nil), (10.1, nil), (9.9, "less than 10 % is left"), (10.5, "less than 10 % is left"),
+            (6, "less than 10 % is left"), (4.9, "less than 5 % is left"), (5.5, "less than 5 % is left"),
+            (7, "less than 10 % is left"), (0.2, "less than 1 % is left"), (0, "nothing is left"), (13, nil),
+        ]
+        for (percent, text) in looks {
+            let expected = text.map { [Shortage("the disk", "\($0): make room")] } ?? []
+            #expect(watch.shortages(of: [supply(percent)]) == expected, "at \(percent)")
+        }
+        #expect(watch.shortages(of: [supply(40, enough: 50)]).count == 1, "the log for a slot is told of earlier")
+    }
+
+    @Test func fullDisksOfTheAgentAreNamedOnce() async throws {
+        let scratch = try Scratch()
+        let small = try SmallDisk(at: scratch.path, size: "1m")
+        defer { small.remove() }
+        try FileManager.default.createDirectory(atPath: scratch.file("state"), withIntermediateDirectories: false)
+        try FileManager.default.createDirectory(atPath: scratch.file("run"), withIntermediateDirectories: false)
+        let directories = AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run"))
+        let supplies = ResourceMonitor(of: directories, databases: [:], environment: [:])
+        var watch = ResourceTracker()
+        let before = watch.shortages(of: await supplies.supplies())
+        #expect(before.isEmpty)
+        try small.fill()
+        let found = watch.shortages(of: await supplies.supplies())
+        #expect(found.map(\.subject) == ["the disk of \(directories.state)"])
+        #expect(found.first?.text.hasPrefix("nothing is left: ") == true, "\(found)")
+    }
+}
