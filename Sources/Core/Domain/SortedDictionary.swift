@@ -1,6 +1,6 @@
-/// A dictionary that is always in the order of its keys, so that what follows from going through it never depends on chance.
+/// A dictionary sorted by key, so iteration is deterministic.
 ///
-/// Looking a key up is quick. Adding one moves those behind it, which is for thousands of keys, not for millions. It is inlinable because
+/// Lookup is fast. Insertion shifts later keys, which suits thousands of keys, not millions. It is inlinable because
 /// every report looks up its agent here.
 @usableFromInline
 package struct SortedDictionary<Key: Comparable, Value>: ExpressibleByDictionaryLiteral {
@@ -67,7 +67,7 @@ package struct SortedDictionary<Key: Comparable, Value>: ExpressibleByDictionary
         return low
     }
 
-    /// Where the key is known, its value was taken out.
+    /// If the key exists, its value has already been removed.
     @inlinable mutating func put(_ value: Value?, for key: Key, at place: Int, isKnown: Bool) {
         if let value {
             if !isKnown { keys.insert(key, at: place) }

@@ -1,6 +1,6 @@
 import Domain
 
-/// Something that a command names, and that has to be there.
+/// A name in a command that must refer to something that exists.
 package enum CommandName: Hashable, Sendable {
     case application(ApplicationID)
     case version(PlanVersion, of: ApplicationID)
@@ -34,7 +34,7 @@ package enum CommandName: Hashable, Sendable {
         }
     }
 
-    /// One line: that it is none of the known names, and which was probably meant or where they are listed.
+    /// A one-line error: the name is unknown, and which one was probably meant or how to list them.
     package func complaint(among known: [String]) -> String {
         switch self {
         case .application where known.isEmpty: "\(text) has no applied plan: holdfast plan apply FILE"

@@ -18,10 +18,10 @@ package struct OperatorAnswer: Hashable, Codable, Sendable {
     package var body: OperatorView?
     /// Where the leader is, from a controller that does not lead and knows.
     package var leader: String?
-    /// Which name in a refused command is wrong, and which was probably meant. People read this line in place of ``message``.
-    /// `nil` if all names are right, and from controllers before this key.
+    /// Which name in a refused command is wrong, and which was probably meant. This line is shown in place of
+    /// ``message``. `nil` if all names are right, and from controllers that predate this field.
     package var unknownName: String?
-    /// `nil` where the command itself was looked at.
+    /// `nil` if the call was admitted and the command itself was evaluated.
     package var refusal: CallRefusal?
 
     package init(_ outcome: Outcome, _ message: String, body: OperatorView? = nil, leader: String? = nil) {
@@ -37,7 +37,7 @@ package struct OperatorAnswer: Hashable, Codable, Sendable {
     }
 }
 
-/// What `--output json` prints of an order, and of everything that failed.
+/// What `--output json` prints for a mutating command, and for every failure.
 package struct ActionReport: Encodable {
     private let outcome: String
     private let message: String

@@ -1,9 +1,9 @@
 import Domain
 
-// All that operators can ask and order. A new question is a case of `OperatorCommand` with its lines in `nature` and `needs`, a member of
-// `OperatorQuestion`, and a case of `OperatorView` with its line in `content`. All three are in this file.
+// Operators' queries and commands. A new query is a case of `OperatorCommand` with its lines in `nature` and `needs`, a
+// member of `OperatorQuestion`, and a case of `OperatorView` with its line in `content`. All three are in this file.
 
-/// An operator's command to a controller. The certificate tells who the operator is.
+/// An operator's command to a controller. The certificate identifies the operator.
 ///
 /// On the wire it is one JSON document, carried by `chunk` frames (handbook, 4.1).
 package enum OperatorCommand: Hashable, Codable, Sendable {
@@ -11,7 +11,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case explain(region: RegionID)
     case agents
     case someAgents(AgentFilter)
-    /// How many agents of each region are well, and which checks are down.
+    /// How many agents of each region are healthy, and which checks are down.
     case census
     /// Whether a failover of each application would succeed now.
     case ready
@@ -25,29 +25,29 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     /// Any version that was ever applied.
     case pastPlan(ApplicationID, version: PlanVersion)
     /// Applies the text of a plan, or only shows the changes.
-    /// - Parameter overrides: what the person accepts; `nil` for nothing.
+    /// - Parameter overrides: what the operator accepts; `nil` for nothing.
     case applyPlan(source: String, fileName: String, reason: String, dryRun: Bool, overrides: [PlanOverride]? = nil)
     case incidents(includeResolved: Bool)
     case incident(IncidentID)
     case acknowledge(IncidentID)
     case note(IncidentID, text: String)
     case resolve(IncidentID, reason: String)
-    /// Has another person lead the work on an incident.
+    /// Makes another operator the incident commander.
     case handOver(IncidentID, to: OperatorName)
-    /// What was promised, and the reviews of the plans.
+    /// Action items and plan reviews.
     case followUps(includeDone: Bool)
-    /// Notes what a person has promised: for an incident, or an application.
+    /// Records an action item for an incident or an application.
     case promise(text: String, owner: String, due: Timestamp, incident: IncidentID?, application: ApplicationID?)
     case finishAction(ActionID, reason: String)
-    /// Says that the applied plan was reviewed.
+    /// Records that the applied plan was reviewed.
     case reviewPlan(ApplicationID, reason: String)
     case executions
-    /// With what hooks printed from the given line on.
+    /// Includes hook output from the given line on.
     case execution(ExecutionID, outputFrom: Int)
     case abort(ExecutionID, reason: String)
     case retry(ExecutionID, step: StepID, reason: String)
     case skip(ExecutionID, step: StepID, reason: String)
-    /// How the drills of every plan stand.
+    /// The status of every plan's drills.
     case drills
     /// Begins a drill now, whether or not it is due.
     case drill(DrillID, application: ApplicationID, reason: String)
@@ -58,17 +58,18 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case freeze(application: ApplicationID?, reason: String, duration: Duration?)
     case unfreeze(application: ApplicationID?, reason: String)
     case drain(agent: AgentID, reason: String)
-    /// Has an agent get leases again.
-    /// - Parameter hasRejoined: no server that another one has replaced without fencing it takes writes there any more.
+    /// Lets an agent receive leases again.
+    /// - Parameter hasRejoined: no server there that was replaced without being fenced still accepts writes.
     case undrain(agent: AgentID, hasRejoined: Bool, reason: String)
-    /// Says where a restored application is active.
+    /// Declares where a restored application is active.
     case declare(application: ApplicationID, active: RegionID, reason: String)
     case adoptDNS(application: ApplicationID, group: DNSGroupID, override: String?, reason: String)
     /// Sends a test over a channel: of that application's plan, or of any that has it.
     case testChannel(ChannelID, application: ApplicationID?)
-    /// - Parameter kinds: the records that the reader knows (``JournalKinds``); `nil` from programs before this key.
+    /// - Parameter kinds: the record kinds that the reader knows (``JournalKinds``); `nil` from programs that predate
+    ///   this field.
     case journal(after: JournalPosition, limit: Int, kinds: Int? = nil)
-    /// The records after a position as they are stored, and how the state stands.
+    /// The records after a position as they are stored, and the current state.
     case backup(after: JournalPosition)
     case controllers
     case changeControllers(ControllerChange, reason: String)
@@ -77,10 +78,10 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     case addToken(TokenName, digest: String, may: OperatorRole, lasts: Duration, reason: String)
     case removeToken(TokenName, reason: String)
 
-    /// Whether it only asks and changes nothing, so that it may be repeated at another controller.
+    /// Whether it is read-only, and so may be retried at another controller.
     package var isQuestion: Bool { !nature.changes }
 
-    /// What it names that has to be there, the wider first.
+    /// The names in it that must exist, outermost first.
     package var names: [CommandName] { nature.names.compactMap { $0 } }
 
     /// The least role that allows it.
@@ -141,7 +142,7 @@ package enum OperatorCommand: Hashable, Codable, Sendable {
     }
 }
 
-/// A question to the controllers, with the type of its answer.
+/// A query to the controllers, with the type of its answer.
 package struct OperatorQuestion<Answer: Sendable>: Sendable {
     package let command: OperatorCommand
 
@@ -262,7 +263,7 @@ package enum OperatorView: Hashable, Codable, Sendable {
     }
 }
 
-/// What a person may accept for one plan.
+/// A risk that an operator may accept when applying a plan.
 package enum PlanOverride: String, Hashable, Codable, Sendable, CaseIterable {
     /// It makes the recovery worse while the application needs one.
     case duringOutage = "during-outage"
@@ -273,11 +274,11 @@ package enum ControllerChange: Hashable, Codable, Sendable {
     case add([ControllerID])
     case remove([ControllerID])
     case replace(ControllerID, with: ControllerID)
-    /// Gives up the change that is under way.
+    /// Cancels the change that is in progress.
     case cancel
 }
 
-/// An order to move an application to another region.
+/// A request to move an application to another region.
 package struct MoveRequest: Hashable, Codable, Sendable {
     package enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
         case failover
@@ -287,7 +288,7 @@ package struct MoveRequest: Hashable, Codable, Sendable {
 
     package var kind: Kind
     package var application: ApplicationID
-    /// Where to; by default the first standby that may be, or the home region for a failback.
+    /// The target region; by default the first eligible standby, or the home region for a failback.
     package var target: RegionID?
     package var reason: String
     package var acceptedLoss: Duration?

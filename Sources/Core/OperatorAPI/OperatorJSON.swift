@@ -3,7 +3,7 @@ import FoundationEssentials
 
 /// Operators' commands and their answers as the JSON documents that travel in `chunk` frames (handbook, 4.1).
 package enum OperatorJSON {
-    /// Equal calls are equal bytes.
+    /// Equal calls encode to equal bytes.
     package static func body(of call: OperatorCall) throws -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
@@ -14,7 +14,7 @@ package enum OperatorJSON {
         try JSONDecoder().decode(Envelope.self, from: Data(body)).call
     }
 
-    /// An answer that cannot be written becomes one that says so: the operator waits for it.
+    /// An answer that cannot be encoded is replaced by an error answer, because the operator is waiting.
     package static func body(of answer: OperatorAnswer) -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
@@ -30,7 +30,8 @@ package enum OperatorJSON {
     }
 }
 
-/// A command alone stands by itself. With a token or a key it stands below `call`, which a controller that would ignore them cannot read.
+/// A bare command is encoded at the top level. With a token or a key it is nested under `call`, so an older controller
+/// fails to decode it instead of ignoring them.
 private struct Envelope: Codable {
     let call: OperatorCall
 

@@ -1,10 +1,10 @@
 import Domain
 
-/// A value as people's programs get it.
+/// A value as printed for scripts.
 ///
-/// Everything is printed as controllers and journals encode it. Where that is hard to use, more keys stand beside it:
+/// Everything is printed as controllers and journals encode it. Where that is hard to use, convenience keys are added:
 ///
-/// | what is encoded | what stands beside it |
+/// | what is encoded | what is added |
 /// | --- | --- |
 /// | `"took": "3s303ms"` | `"took_seconds": 3.303` |
 /// | `"gate": "dataLoss"` | `"gate_name": "data-loss"` |
@@ -21,7 +21,7 @@ package struct ReadableJSON<Value: Encodable>: Encodable {
     package func encode(to encoder: any Encoder) throws { try JSONValue(value).encode(to: encoder) }
 }
 
-/// A value taken apart by its own `Encodable`. What gets a neighbour is told by its type, never by the look of a text: a
+/// A value decomposed by its own `Encodable`. Convenience keys are chosen by type, never by what a string looks like: a
 /// region may be called `5s`.
 private final class JSONValue: Encoder, Encodable {
     let codingPath: [any CodingKey] = []
@@ -31,7 +31,7 @@ private final class JSONValue: Encoder, Encodable {
     private var scalar: (any Encodable)?
     private(set) var items: [JSONValue]?
     private var fields: [String: JSONValue]?
-    /// What stands beside the fields. A field of the same name wins.
+    /// The convenience keys added to the fields. A field of the same name wins.
     private var neighbours: [String: JSONValue] = [:]
     /// Which case it is, if it is an enum with values.
     private var kind: String?
@@ -56,7 +56,7 @@ private final class JSONValue: Encoder, Encodable {
 
     func set(_ key: String, to field: JSONValue) { fields?[key] = field }
 
-    /// Adds what programs read more easily than the field itself.
+    /// Adds the convenience keys for a field.
     func addNeighbours<Value: Encodable>(of key: String, _ value: Value, _ field: JSONValue) throws {
         if key.hasPrefix("_") {
             // Values of enums without a label are called _0, _1 and so on.
@@ -119,7 +119,7 @@ private final class JSONValue: Encoder, Encodable {
 private struct Fields<Key: CodingKey>: KeyedEncodingContainerProtocol {
     let value: JSONValue
     let codingPath: [any CodingKey] = []
-    /// Whether people choose the names, as in a dictionary by region: then nothing may stand beside them.
+    /// Whether the keys are user-defined, as in a dictionary by region; then no convenience keys may be added.
     private let isOpen = Key(stringValue: "") != nil
 
     init(value: JSONValue) { self.value = value }

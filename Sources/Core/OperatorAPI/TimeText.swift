@@ -1,6 +1,6 @@
 import Domain
 
-/// Times as people read them: how long ago first, and when exactly, in UTC.
+/// Human-readable times: relative, and absolute in UTC.
 package struct TimeText: Sendable {
     /// What "ago" is counted from.
     package let now: Timestamp
@@ -23,7 +23,7 @@ package struct TimeText: Sendable {
         return now - time < .seconds(1) ? "just now" : "\(Self.short(now - time)) ago"
     }
 
-    /// The two greatest units of a duration: `2.3s`, `12s`, `3m12s`, `4h5m`, `3d4h`.
+    /// The two largest units of a duration: `2.3s`, `12s`, `3m12s`, `4h5m`, `3d4h`.
     package static func short(_ duration: Duration) -> String {
         let milliseconds = max(0, duration.wholeMilliseconds)
         let seconds = milliseconds / 1000

@@ -26,7 +26,8 @@ package enum GatewayEvent: Hashable, Sendable {
     case requested(OperatorRequest)
     /// The end of a connection that was announced as connected. A replaced agent's comes before its successor's `connected`.
     case disconnected(ConnectionID, PeerIdentity, reason: String)
-    /// A peer has shown a certificate that people have to see to, whether it was let in or not. Said again each minute at the most.
+    /// A peer presented a certificate that needs an operator's attention, whether or not it was admitted. Repeated at
+    /// most once a minute.
     case certificateShown(PeerIdentity, CertificateFault)
 }
 

@@ -6,12 +6,12 @@ package protocol CheckRunner: Sendable {
     func run(_ check: AssignedCheck) async -> Observation
 }
 
-/// Makes writes impossible, and possible again, for one application on one host (safety contract, 3.1 rule 2).
+/// Blocks and unblocks writes for one application on one host (safety contract, 3.1 rule 2).
 package protocol Fence: Sendable {
-    /// Which application, of what kind, how fast, and why not if it cannot.
+    /// Its application, kind and time bound, and any defect.
     var description: FenceDescription { get }
 
-    /// Ends writing. When it returns, writes are impossible. A fence that cannot do it kills what it guards.
+    /// Blocks writes; when it returns, writes are impossible. A fence that cannot block them kills what it guards.
     func close() async
 
     /// Allows writing until the deadline. Returns whether writing is possible now.
@@ -26,7 +26,7 @@ package protocol Fence: Sendable {
     /// How often a closed fence is closed again, in case it was opened without the agent.
     var closesAgainEvery: Duration { get }
 
-    /// Tries once to close again what is closed, without harm to what is as it should be.
+    /// Makes one attempt to re-close a closed fence; harmless if it is intact.
     func closeAgain() async -> ClosedAgain
 }
 
@@ -34,18 +34,18 @@ extension Fence {
     package var closesByDeadline: Bool { false }
 }
 
-/// Runs hooks that the agent's own file defines.
+/// Runs hooks that agent.yaml defines.
 package protocol HookRunner: Sendable {
     var hooks: [HookName] { get }
-    /// Where it remembers its runs.
+    /// The ledger in which it records its runs.
     var ledger: HookLedgerID { get }
 
-    /// Runs the order's hook, or inspects what became of it, and reports its output as it comes.
+    /// Runs the requested hook, or inspects its outcome, and streams its output.
     ///
-    /// The same key never runs a command twice: a repeated order gets the status of the first.
+    /// The same key never runs a command twice: a repeated request gets the status of the first.
     func carryOut(_ order: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus
 
-    /// Ends the hook's processes. The answer to the order reports that.
+    /// Terminates the hook's processes. The response to the original request reports that.
     func stop(_ key: HookKey) async
 }
 
@@ -54,7 +54,7 @@ package protocol LeaseStateStore: Sendable {
     /// The stored state, at start.
     func recall() async throws(PortError) -> SavedLeaseState
 
-    /// Remembers across reboots, before it returns: the highest epoch and term ever seen.
+    /// Durably stores the highest epoch and term ever seen, across reboots, before it returns.
     func remember(_ seen: HighestSeen) async throws(PortError)
 
     /// Stores the application's lease, or its absence, for a successor of this process, until the next boot, before it returns.
@@ -66,8 +66,8 @@ package protocol LeaseStateStore: Sendable {
 package protocol ControllerLink: Sendable {
     var events: AsyncStream<ControllerLinkEvent> { get }
 
-    /// Sends to one controller, or to every one that is connected. Never waits; what cannot be sent is dropped, and of
-    /// reports that wait only the newest is kept.
+    /// Sends to one controller, or to every one that is connected. Never waits; what cannot be sent is dropped, and
+    /// only the newest queued report is kept.
     func send(_ message: AgentMessage, to controller: ControllerID?)
 }
 
@@ -91,14 +91,14 @@ package struct AgentStatus: Hashable, Sendable {
     }
 }
 
-/// One application's guardian.
+/// The status of one application's lease holder.
 package struct LeaseHolderStatus: Hashable, Sendable {
     package var application: ApplicationID
     /// The highest epoch it has ever seen.
     package var epoch: Epoch
-    /// Whether writes are refused: the fence is closed, or has not confirmed the present lease.
+    /// Whether writes are refused: the fence is closed, or has not confirmed the current lease.
     package var isFenced: Bool
-    /// Is the same for as long as the fence stays closed without a break; `nil` while writes may be possible.
+    /// Constant while the fence stays continuously closed; `nil` while writes may be possible.
     package var fencedSince: ReportNumber?
     /// Another region is known to be active.
     package var isDeposed = false
@@ -110,7 +110,7 @@ package struct LeaseHolderStatus: Hashable, Sendable {
     package var margin: Int
     /// How often this process found its closed fence open.
     package var timesFoundOpen: Int
-    /// How often its fence closed in this process although no move called for it.
+    /// How often its fence closed in this process although no move required it.
     package var unplannedClosings = 0
 
     package init(
@@ -132,7 +132,7 @@ package struct LeaseHolderStatus: Hashable, Sendable {
     }
 }
 
-/// Where an agent shows its status.
+/// Where an agent publishes its status.
 package protocol StatusBoard: Sendable {
     func show(_ status: AgentStatus)
 }

@@ -104,13 +104,13 @@ package final class OneShot<Value: Sendable>: Sendable {
     }
 }
 
-/// Bounds how many things go on at a time; the others wait in their order.
+/// Limits concurrency; waiters are served in FIFO order.
 package final class Semaphore: Sendable {
     private let state: Mutex<(free: Int, waiting: [CheckedContinuation<Void, Never>])>
 
     package init(of count: Int) { state = Mutex((count, [])) }
 
-    /// Waits for a turn; give it back when the work is done.
+    /// Waits for a permit; return it when the work is done.
     package func take() async {
         await withCheckedContinuation { turn in
             let isFree = state.withLock { state in
@@ -125,7 +125,7 @@ package final class Semaphore: Sendable {
         }
     }
 
-    /// The task that has waited longest takes the turn.
+    /// Returns the permit; the longest-waiting task gets it.
     package func giveBack() {
         let next = state.withLock { state -> CheckedContinuation<Void, Never>? in
             guard state.waiting.isEmpty else { return state.waiting.removeFirst() }
@@ -136,7 +136,7 @@ package final class Semaphore: Sendable {
     }
 }
 
-/// A line of work that one task does in order. It grows only by what the machine decides, one event at a time.
+/// A queue that one task works through in order. It grows only by the state machine's decisions, one event at a time.
 package struct WorkQueue<Item: Sendable>: Sendable {
     /// One reader only.
     package let items: AsyncStream<Item>
@@ -146,6 +146,6 @@ package struct WorkQueue<Item: Sendable>: Sendable {
 
     package func add(_ item: Item) { input.yield(item) }
 
-    /// Nothing more is added; the reader ends when it has done what is there.
+    /// Closes the queue; the reader ends after draining it.
     package func finish() { input.finish() }
 }

@@ -1,30 +1,32 @@
 import Domain
 import Synchronization
 
-/// Where controllers meet: leadership, votes and the journal, in one linearisable and durable place (handbook, 2).
+/// The controllers' shared, linearisable and durable store for leadership, votes and the journal (handbook, 2).
 ///
 /// Every write is one transaction. Conditions are checked in that transaction, never before it.
 package protocol CoordinationStore: Sendable {
-    /// The first act of a controller process (safety contract, 3.1 rule 6), in one transaction: takes the next process
+    /// The first call of a controller process (safety contract, 3.1 rule 6), in one transaction: takes the next process
     /// number, writes the next vote sequence for every application so that every vote of a predecessor is withdrawn and
-    /// a late one is refused, notes where the controller stands, and reads the board.
+    /// a late one is refused, records the controller's location, and reads the snapshot.
     func register(_ controller: ControllerID, at place: ControllerPlace) async throws(PortError) -> Registration
 
-    /// Tries to become leader, or to stay it. Returns the term while this process leads, `nil` while another does.
+    /// Tries to become leader, or to remain leader. Returns the term while this process leads, `nil` while another
+    /// does.
     ///
     /// A leader calls it repeatedly: a store for several controllers takes the leadership from a silent one.
     ///
-    /// - Throws: ``PortError/Code/conditionFailed`` when this is not the newest process of its controller, which must then end,
-    ///   or the controller is not in the set.
+    /// - Throws: ``PortError/Code/conditionFailed`` when this is not the newest process of its controller, which must
+    ///   then exit, or the controller is not in the set.
     func campaign(_ process: ControllerProcess) async throws(PortError) -> Term?
 
-    /// For how long the store has not been heard. While another leads, ``campaign(_:)`` may answer from what it knows.
+    /// The time since the store last responded. While another controller leads, ``campaign(_:)`` may answer from cached
+    /// state.
     var silence: Duration { get }
 
     /// Gives leadership up.
     func resign(_ process: ControllerProcess, term: Term) async throws(PortError)
 
-    /// Appends events under the term, in one transaction with their effects on the board:
+    /// Appends events under the term, in one transaction with their effects on the snapshot:
     ///
     /// - `failover.proposalOpened`: its epoch is the committed one, no other is open for the application, its number is the next.
     /// - `failover.proposalClosed`: it is open; all its votes are void.
@@ -34,9 +36,9 @@ package protocol CoordinationStore: Sendable {
     /// - `failover.epochCreated`: the application has no epoch yet.
     /// - `failover.epochActivated`: the epoch is the committed one.
     /// - `plan.applied`: the version is the next.
-    /// - `controllers.setChanged`: the version is the next; from a stable set to a joint one that holds it, while no proposal is
-    ///   open; from a joint one to its new set, when a majority of the outgoing one has recorded that its old grants have
-    ///   ended, or back to the outgoing one. A leader that is no longer in it loses its leadership.
+    /// - `controllers.setChanged`: the version is the next; from a stable set to a joint one that holds it, while no
+    ///   proposal is open; from a joint one to its new set, when a majority of the outgoing one has recorded that its
+    ///   old grants have expired, or back to the outgoing one. A leader that is no longer in it loses its leadership.
     ///
     /// - Returns: the records as they are stored.
     /// - Throws: ``PortError/Code/conditionFailed`` when the term is no longer this process's or one of the above does not
@@ -50,7 +52,7 @@ package protocol CoordinationStore: Sendable {
     /// Writes a vote, if process, sequence, epoch and proposal are still the current ones.
     func cast(_ vote: Vote) async throws(PortError)
 
-    /// Withdraws the present vote, if any, if the epoch is unchanged, and always makes the next sequence current.
+    /// Withdraws the current vote, if any, if the epoch is unchanged, and always makes the next sequence current.
     ///
     /// - Throws: ``PortError/Code/conditionFailed`` when the epoch has moved.
     func withdraw(
@@ -62,21 +64,20 @@ package protocol CoordinationStore: Sendable {
     /// Stores the longest lease terms that are granted from now on, before they are granted. Terms are never lowered.
     func raiseLeaseTerms(to terms: LeaseTerms) async throws(PortError)
 
-    /// Stores what this controller leaves to guardians when it stops by plan, before it gives it to them, in place of what was
-    /// stored.
+    /// Stores this controller's handover grants at graceful shutdown, before they are sent to lease holders. Replaces
+    /// any stored earlier.
     ///
     /// - Throws: ``PortError/Code/conditionFailed`` when this is not the newest process of its controller.
     func leave(_ handOver: HandOver, by process: ControllerProcess) async throws(PortError)
 
-    /// Forgets what processes of a controller have left, of which this process knows that all has ended. What was left since
-    /// stays.
+    /// Removes a controller's handover grants, once this process knows that all have expired. A newer handover is kept.
     ///
     /// - Throws: ``PortError/Code/conditionFailed`` when this is not the newest process of its controller.
     func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess) async throws(PortError)
 
-    /// Records that no grant of this controller under a set before the version is alive, if that set is the present one
-    /// and is replacing this controller's (safety contract, 3.1 rule 7). A store keeps it with the set: the next change
-    /// of the set voids it.
+    /// Records that all of this controller's grants under sets before the version have expired, provided that version
+    /// is the current set and is replacing this controller's set (safety contract, 3.1 rule 7). A store keeps it with
+    /// the set: the next change of the set voids it.
     ///
     /// - Throws: ``PortError/Code/conditionFailed`` when this is not the newest process of its controller or the set is another.
     func recordOldGrantsEnded(
@@ -84,11 +85,11 @@ package protocol CoordinationStore: Sendable {
         before version: ControllerSetVersion
     ) async throws(PortError)
 
-    /// Publishes what this controller holds of the regions; vanishes with the process. One that arrives after a later one
-    /// changes nothing.
+    /// Publishes this controller's verdicts on the regions; the publication vanishes with the process. A stale
+    /// publication is ignored.
     func publish(_ publication: Publication, by process: ControllerProcess) async throws(PortError)
 
-    /// The board, whenever it changed; the present one first. Only the newest is kept for a slow reader.
+    /// The current snapshot, then every change. Only the newest is kept for a slow reader.
     func boards() -> AsyncStream<CoordinationSnapshot>
 
     /// Records after a position, in order, at most `limit`.
@@ -119,7 +120,7 @@ package struct StoreUpkeep: Hashable, Sendable {
 package struct Registration: Hashable, Sendable {
     package var process: ControllerProcess
     package var snapshot: CoordinationSnapshot
-    /// The longest lease terms ever stored: what unknown guardians may have been granted.
+    /// The longest lease terms ever stored: what unknown lease holders may have been granted.
     package var longestTerms: LeaseTerms
 
     package init(process: ControllerProcess, snapshot: CoordinationSnapshot, longestTerms: LeaseTerms) {
@@ -128,16 +129,17 @@ package struct Registration: Hashable, Sendable {
         self.longestTerms = longestTerms
     }
 
-    /// The last grants that earlier processes of this controller left to guardians.
+    /// The handover grants that earlier processes of this controller issued.
     package var handOver: HandOver { snapshot.handOvers[process.controller] ?? HandOver() }
 }
 
-/// Hands the newest board to everybody who watches it: what every store's ``CoordinationStore/boards()`` returns.
+/// Broadcasts the newest snapshot to all watchers; backs every store's ``CoordinationStore/boards()``.
 package final class SnapshotFeed: Sendable {
     private struct State {
         var snapshot: CoordinationSnapshot
-        /// In the order in which they came, so that equal runs wake them in equal order. A cancelled one is found at its next
-        /// message: the runtime cancels tasks under a lock that waking them takes too, so nothing may wait for this state there.
+        /// In subscription order, so identical runs wake them in the same order. A cancelled watcher is removed on the
+        /// next broadcast, not on cancellation: the runtime cancels tasks under a lock that waking them also takes, so
+        /// nothing may wait for this state there.
         var watchers: [AsyncStream<CoordinationSnapshot>.Continuation] = []
         var isOver = false
     }
@@ -146,10 +148,10 @@ package final class SnapshotFeed: Sendable {
 
     package init(_ snapshot: CoordinationSnapshot) { state = Mutex(State(snapshot: snapshot)) }
 
-    /// The newest board.
+    /// The newest snapshot.
     package var snapshot: CoordinationSnapshot { state.withLock { $0.snapshot } }
 
-    /// Tells everybody of a board, if it differs from the last one.
+    /// Broadcasts the snapshot if it differs from the last one.
     package func tell(_ snapshot: CoordinationSnapshot) {
         state.withLock { state in
             guard state.snapshot != snapshot else { return }
@@ -169,7 +171,7 @@ package final class SnapshotFeed: Sendable {
         for watcher in watchers { watcher.finish() }
     }
 
-    /// The present board and then every change. Only the newest is kept for a slow reader.
+    /// The current snapshot and then every change. Only the newest is kept for a slow reader.
     package func boards() -> AsyncStream<CoordinationSnapshot> {
         let (stream, watcher) = AsyncStream.makeStream(
             of: CoordinationSnapshot.self,
@@ -186,8 +188,8 @@ package final class SnapshotFeed: Sendable {
 
 /// A store whose contents can be copied while it is in use.
 package protocol BackupSource: Sendable {
-    /// The present state, and the records after a position, as many as fit into an answer of moderate size. The
-    /// head and its last record are of one moment, which the caller defines as this time.
+    /// The current state, and the records after a position, as many as fit into an answer of moderate size. The head
+    /// and its last record are of one moment, which the caller defines as this time.
     func backup(after position: JournalPosition, at time: Timestamp) async throws(PortError) -> BackupPage
 }
 

@@ -2,10 +2,10 @@ import Domain
 
 /// Changes the records of one zone under the fencing token (safety contract, 3.4).
 package protocol DNSProvider: Sendable {
-    /// The present state at the primary: the set and the token of each record.
+    /// The current state at the primary: the set and the token of each record.
     func read(_ records: [DNSRecordKey]) async throws(PortError) -> [DNSRecordSnapshot]
 
-    /// What else leads customers somewhere at the names of these records: the addresses and services of other types.
+    /// Records of other types at the same names that also route traffic: addresses and services.
     func neighbours(of records: [DNSRecordKey]) async throws(PortError) -> [DNSNeighbour]
 
     /// Writes all changes in one message, on condition that the zone still shows exactly the snapshots.
@@ -19,7 +19,7 @@ package protocol DNSProvider: Sendable {
     /// - Throws: ``PortError`` `.unavailable` without an answer, `.rejected` when the server does not accept the key.
     func clockSkew() async throws(PortError) -> Duration
 
-    /// The present answers of every authoritative server of the zone, in the order of the plan.
+    /// The current answers of every authoritative server of the zone, in the order of the plan.
     func answers(for record: DNSRecordKey) async -> [DNSServerAnswer]
 }
 
@@ -27,7 +27,7 @@ package protocol DNSProvider: Sendable {
 package protocol DNSProviderFactory: Sendable {
     func provider(for group: DNSGroup) throws(PortError) -> any DNSProvider
 
-    /// What looks after the group if its records are steered; `nil` for all others.
+    /// The steering backend of the group if its records are steered; otherwise `nil`.
     func steering(of group: DNSGroup, for application: ApplicationID) throws(PortError) -> (any DNSSteering)?
 }
 
@@ -35,9 +35,10 @@ extension DNSProviderFactory {
     package func steering(of group: DNSGroup, for application: ApplicationID) -> (any DNSSteering)? { nil }
 }
 
-/// Records that no move changes: their name servers follow what the agents of each region say (safety contract, 3.4).
+/// Records that no move changes: their name servers follow the status that each region's agents report (safety
+/// contract, 3.4).
 package protocol DNSSteering: Sendable {
-    /// Makes the records and all that they follow. The token names the active region.
+    /// Creates the records and everything they depend on. The token names the active region.
     ///
     /// - Parameters:
     ///   - token: of the committed epoch.
@@ -45,13 +46,14 @@ package protocol DNSSteering: Sendable {
     /// - Throws: why customers are not steered yet.
     func adopt(under token: DNSToken, override: DNSFingerprint?) async throws(PortError)
 
-    /// What is no longer as an adoption leaves it, one line each.
+    /// Drift from the adopted state, one line each.
     func defects() async throws(PortError) -> [String]
 
-    /// The region to which customers are led now; `nil` where the records are not steered. It asks only name servers.
+    /// The region to which customers are routed now; `nil` where the records are not steered. It queries only name
+    /// servers.
     func answeredRegion() async throws(PortError) -> RegionID?
 
-    /// Why customers are led elsewhere, if that has lasted longer than the name servers need to follow.
+    /// Why customers are routed elsewhere, if that has lasted longer than the name servers need to follow.
     func deviation(from active: RegionID) async throws(PortError) -> String?
 }
 

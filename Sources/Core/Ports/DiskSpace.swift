@@ -1,13 +1,13 @@
 import Domain
 import Glibc
 
-/// The room of a file system.
+/// The free space of a file system.
 package struct DiskSpace: Hashable, Sendable {
-    /// Which one it is: several directories may be on the same.
+    /// The device ID: several directories may share one.
     package let device: UInt64
-    /// What all users may still write, in bytes.
+    /// The bytes available to unprivileged users.
     package let free: UInt64
-    /// How much of it is left, of 100: of its bytes or, where it runs out of those first, of its files.
+    /// The percentage that is free, of bytes or of inodes, whichever is lower.
     package let percentLeft: Double
 
     /// `nil` where it cannot be read, or has no limit.
@@ -17,7 +17,7 @@ package struct DiskSpace: Hashable, Sendable {
         device = UInt64(file.st_dev)
         free = UInt64(system.f_bavail) * UInt64(system.f_frsize)
         let bytes = Double(system.f_bavail) / Double(system.f_blocks)
-        // Some make room for more files as they are needed, and say so with zeros.
+        // Some file systems allocate inodes on demand and report zero.
         let files = system.f_files > 0 ? Double(system.f_favail) / Double(system.f_files) : 1
         percentLeft = 100 * min(bytes, files)
     }
@@ -26,7 +26,7 @@ package struct DiskSpace: Hashable, Sendable {
 extension HostResource {
     /// The disks of these directories, each once.
     ///
-    /// - Parameter directories: with what stops when their disk is full; the first of a disk gives it its name.
+    /// - Parameter directories: each with what stops when its disk is full; a disk is named after its first directory.
     /// - Returns: those that can be read.
     package static func disks(of directories: [(path: String, use: String)]) -> [HostResource] {
         var seen: Set<UInt64> = []

@@ -1,6 +1,6 @@
 import Domain
 
-/// Serves monitoring systems that ask a controller.
+/// Serves monitoring systems that scrape a controller.
 package protocol MetricsSource: Sendable {
     /// Whether it has read the journal, and answers.
     var hasStarted: Bool { get async }

@@ -1,6 +1,6 @@
 import Domain
 
-/// Tells people something over one channel.
+/// Delivers notifications over one channel.
 package protocol Notifier: Sendable {
     /// Delivers the notification once.
     ///
@@ -11,7 +11,7 @@ package protocol Notifier: Sendable {
 /// Makes the notifier of a plan's channel.
 package protocol NotifierFactory: Sendable {
     func notifier(for channel: Channel) throws(PortError) -> any Notifier
-    /// `nil` for a channel that does not tell acknowledgements.
+    /// `nil` for a channel that does not report acknowledgements.
     func acknowledgementReader(for channel: Channel) throws(PortError) -> (any AcknowledgementReader)?
 }
 
@@ -19,15 +19,15 @@ extension NotifierFactory {
     package func acknowledgementReader(for channel: Channel) throws(PortError) -> (any AcknowledgementReader)? { nil }
 }
 
-/// Tells which people have acknowledged a page where it was sent.
+/// Reads who has acknowledged a page in the service it was sent to.
 package protocol AcknowledgementReader: Sendable {
     /// - Parameter page: its deduplication key.
-    /// - Returns: the first one first, and none of those that programs have sent.
-    /// - Throws: ``PortError`` when that cannot be told now.
+    /// - Returns: the acknowledgements, oldest first, excluding those sent by programs.
+    /// - Throws: ``PortError`` when that cannot be determined now.
     func acknowledgements(of page: String) async throws(PortError) -> [Acknowledgement]
 }
 
-/// Makes the links in pages, by which people acknowledge them.
+/// Creates the acknowledgement links in pages.
 package protocol LinkMaker: Sendable {
     /// - Parameters:
     ///   - incident: where it leads.
@@ -37,22 +37,22 @@ package protocol LinkMaker: Sendable {
     func link(to incident: IncidentID, since begin: Timestamp, on channel: ChannelID) -> String?
 }
 
-/// Serves people who open such a link.
+/// Handles requests to acknowledgement links.
 package protocol LinkHandler: Sendable {
     /// What to show; `nil` for an incident that is not known, or not yet.
     func linkedIncident(_ id: IncidentID, on channel: ChannelID) async -> LinkedIncident?
-    /// How it stands now, as a page would say it: the title, and the lines below. Nothing for an incident that is over.
+    /// The current status, worded as in a page: the title, then the details. Empty for a resolved incident.
     func briefing(of id: IncidentID, on channel: ChannelID) async -> [String]
-    /// Someone has pressed the button. The `name` is what they say of themselves; `nil` if nothing.
+    /// Handles the acknowledge button. `name` is self-reported; `nil` if none was given.
     func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) async
 }
 
-/// Tells who is on call.
+/// Determines who is on call.
 package protocol RotaReader: Sendable {
-    /// - Returns: whose turn it is at that time, and until when.
+    /// - Returns: who is on call at that time, and until when.
     /// - Throws: ``PortError`` when the rota cannot be read, or names no contact.
     func turn(by rota: Rota, among contacts: [Contact], at time: Timestamp) async throws(PortError) -> Turn
 }
 
-/// Makes of a token what the journal has of it.
+/// Computes the digest of a token that the journal stores.
 package typealias TokenDigest = @Sendable (_ token: String) -> String

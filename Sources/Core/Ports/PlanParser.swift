@@ -26,10 +26,10 @@ package struct PlanReading: Sendable {
         self.places = places
     }
 
-    /// The findings with their places in the text, gravest first and then from the top.
+    /// The findings with their places in the text, most severe first and then from the top.
     package func locate(_ findings: [Finding]) -> [LocatedFinding] {
         let texts = findings.map { (finding: $0, place: places.inText($0.path)) }
-        // A step that was added may have taken up a mistake of another.
+        // An implicitly added step may have inherited another step's mistake.
         let own = Set(texts.filter { !$0.place.isAdded }.map(\.finding.message))
         return texts.filter { !$0.place.isAdded || !own.contains($0.finding.message) }.map { finding, place in
             var located = LocatedFinding(finding, at: places.place(of: finding.path), in: places)
@@ -44,7 +44,7 @@ package struct LocatedFinding: Hashable, Comparable, Sendable, CustomStringConve
     package var finding: Finding
     package var fileName: String
     package var place: TextPlace
-    /// Where it is, for people: `scenarios.region-failure.runbook[deploy]`.
+    /// Its path for display: `scenarios.region-failure.runbook[deploy]`.
     package var subject: PlanPath
 
     package init(_ finding: Finding, at place: TextPlace, in places: PlanPlaces) {
@@ -54,7 +54,7 @@ package struct LocatedFinding: Hashable, Comparable, Sendable, CustomStringConve
         subject = places.named(finding.path)
     }
 
-    /// Gravest first, then from the top.
+    /// Most severe first, then from the top.
     package static func < (left: LocatedFinding, right: LocatedFinding) -> Bool {
         (left.finding.severity, left.place, left.finding.message) < (
             right.finding.severity, right.place, right.finding.message
@@ -66,7 +66,7 @@ package struct LocatedFinding: Hashable, Comparable, Sendable, CustomStringConve
         "\(fileName):\(place): \(finding.severity.rawValue): \(message) [\(finding.code)]"
     }
 
-    /// What is wrong, after where it is.
+    /// The problem, prefixed with its path.
     package var message: String { subject == .root ? finding.message : "\(subject): \(finding.message)" }
 }
 
@@ -107,7 +107,7 @@ package struct PlanPlaces: Sendable {
 
     package mutating func set(_ path: PlanPath, at place: TextPlace) { places[path] = place }
 
-    /// Remembers what people call the item of a list.
+    /// Records the display name of a list item.
     package mutating func setName(_ name: String?, of path: PlanPath) { names[path] = name }
 
     /// Forgets everything below the path, before it is set again.
@@ -116,10 +116,11 @@ package struct PlanPlaces: Sendable {
         names = names.filter { !$0.key.isBelow(path) }
     }
 
-    /// Says that the list at this path has an item that is not in the text.
+    /// Records that the list at this path has an item that is not in the text.
     package mutating func setAddition(at index: Int, to list: PlanPath) { additions[list] = index }
 
-    /// The path as a reader counts in the text: without the added items. What is in one of them is in its list.
+    /// The path with indices as in the source text, not counting added items. A path inside an added item maps to its
+    /// list.
     package func inText(_ path: PlanPath) -> (path: PlanPath, isAdded: Bool) {
         var written = PlanPath()
         for part in path.parts {
@@ -133,7 +134,7 @@ package struct PlanPlaces: Sendable {
         return (written, false)
     }
 
-    /// The path for people: as in the text, with the names of items instead of their numbers.
+    /// The path for display: as in the text, with the names of items instead of their numbers.
     package func named(_ path: PlanPath) -> PlanPath {
         var named = inText(path).path
         for index in named.parts.indices {

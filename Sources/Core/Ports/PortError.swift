@@ -1,12 +1,12 @@
 import FoundationEssentials
 import Glibc
 
-/// A failure of the outside world, with what the caller may do next.
+/// A failure of an external system, with what the caller may do next.
 package struct PortError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Code: String, Hashable, Sendable {
         /// Not there or not answering, and certainly nothing happened. Try again.
         case unavailable
-        /// It may have happened. Look at the world before anything else.
+        /// It may have happened. Check the actual state before doing anything else.
         case outcomeUnknown
         /// It was understood and refused. The same again will be refused again.
         case rejected
@@ -17,9 +17,9 @@ package struct PortError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 
     package let code: Code
-    /// One line for people: the problem, its place, and the fix.
+    /// A one-line message: the problem, its place, and the fix.
     package let message: String
-    /// The pause that the other side asked for before the next try.
+    /// The delay that the peer requested before a retry.
     package let retryAfter: Duration?
 
     package init(_ code: Code, _ message: String, retryAfter: Duration? = nil) {
@@ -32,7 +32,7 @@ package struct PortError: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 extension Error {
-    /// Why the system refused, such as `No such file or directory`; Foundation wraps that in words that say less.
+    /// Why the system refused, such as `No such file or directory`; Foundation wraps that in a less specific message.
     package var systemReason: String {
         guard let cause = ((self as? CocoaError)?.underlying ?? self) as? POSIXError else { return "\(self)" }
         return String(cString: strerror(cause.code.rawValue))

@@ -1,6 +1,6 @@
 import CVersion
 
-/// Which Holdfast this program is.
+/// The version of this program.
 package enum ProgramVersion {
     static let number = "0.1.0"
 

@@ -1,10 +1,10 @@
 /// The supervisor of this process, such as systemd, which restarts it when it hangs.
 package protocol ServiceManager: Sendable {
-    /// The loop goes round.
+    /// Watchdog keep-alive: the main loop has completed an iteration.
     func loopRan()
-    /// The process may be counted on, and the next one may be restarted. Said once.
+    /// The process is ready, and the next one may be restarted. Sent once.
     func ready()
-    /// The process is on its way to ready, which may take as long as it takes.
+    /// The process is still starting, with no time limit.
     func starting()
 }
 

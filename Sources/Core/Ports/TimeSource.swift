@@ -1,8 +1,8 @@
 import Domain
 
-/// Time for a shell: what it is now, and waiting for later.
+/// The clock of an agent or controller: the current time, and sleeping.
 package protocol TimeSource: Sendable {
-    /// Now, on `CLOCK_BOOTTIME` and on the wall.
+    /// Now, on `CLOCK_BOOTTIME` and the wall clock.
     var now: Moment { get }
 
     /// Waits until the instant has come.

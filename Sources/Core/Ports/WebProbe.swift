@@ -1,6 +1,6 @@
 import Domain
 
-/// Asks a URL once, from where the controller stands.
+/// Requests a URL once, from the controller's host.
 package protocol WebProbe: Sendable {
     /// - Parameters:
     ///   - request: the request and the expected answer.
@@ -60,7 +60,7 @@ extension WebRequest {
 }
 
 extension Parameter {
-    /// Those of a list, or the one that it is.
+    /// The integers of a list, or the single integer.
     fileprivate var numbers: [Int] {
         let items = if case .list(let items) = self { items } else { [self] }
         return items.compactMap { $0.scalarText.flatMap { Int($0) } }

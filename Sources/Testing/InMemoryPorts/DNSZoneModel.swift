@@ -39,7 +39,7 @@ package struct DNSZoneModel: Hashable, Sendable {
         tokens[token] = text
     }
 
-    /// The present values, canonical and sorted.
+    /// The current values, canonical and sorted.
     package func values(of key: DNSRecordKey) -> [String] {
         DNSName(key.name).flatMap { sets[SetName(owner: $0, type: key.type)] }?.values ?? []
     }
@@ -96,7 +96,7 @@ extension DNSZoneModel {
         return (owner, tokenName)
     }
 
-    /// A change that may be sent.
+    /// A validated change.
     private struct Order {
         var set: SetName
         var tokenName: DNSName

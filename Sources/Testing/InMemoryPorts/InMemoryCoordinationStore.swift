@@ -31,7 +31,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
 
     package var snapshot: CoordinationSnapshot { feed.snapshot }
 
-    /// Makes the next operation of this kind fail. Several faults of one kind strike one operation each, in order.
+    /// Makes the next operation of this kind fail. Several faults of one kind affect one operation each, in order.
     package func fail(next operation: StoreOperation, with fault: StoreFault) {
         state.withLock { $0.faults[operation, default: []].append(fault) }
     }
@@ -45,7 +45,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         }
     }
 
-    /// The effect of a controller's silence: its leadership ends and its opinions vanish. Its vote stays.
+    /// The effect of a controller's silence: its leadership ends and its published verdicts vanish. Its vote stays.
     package func endSession(of controller: ControllerID) {
         state.withLock { state in
             state.coordination.snapshot.publications[controller] = nil
@@ -150,7 +150,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
 
     // MARK: - Faults
 
-    /// Runs one operation, with the fault that the test has put in its way. The rules change nothing when they refuse.
+    /// Runs one operation, with the fault that the test has injected. The rules change nothing when they refuse.
     private func perform<Answer: Sendable>(
         _ operation: StoreOperation,
         _ body: (inout State) throws(StoreRefusal) -> Answer
@@ -197,7 +197,7 @@ package enum StoreOperation: String, Hashable, Sendable, CaseIterable {
 
 /// A way in which an operation of the in-memory store fails.
 package enum StoreFault: Hashable, Sendable, CaseIterable {
-    /// The store is not there. Nothing happens, and the caller knows.
+    /// The store is unavailable. Nothing happens, and the caller knows.
     case unavailable
     /// The request is lost. Nothing happens, but the caller cannot know.
     case outcomeUnknownBeforeEffect

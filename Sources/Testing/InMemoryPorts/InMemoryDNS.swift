@@ -45,7 +45,7 @@ package final class InMemoryDNSProvider: DNSProvider {
     /// Edits the zone by hand.
     package func edit(_ change: (inout DNSZoneModel) -> Void) { state.withLock { change(&$0.primary) } }
 
-    /// The server shows what stands now, until it catches up.
+    /// The server keeps serving the current records until it catches up.
     package func hold(_ server: String) { state.withLock { $0.stale[server] = .some($0.primary) } }
 
     /// The server does not answer any more.
@@ -54,7 +54,7 @@ package final class InMemoryDNSProvider: DNSProvider {
     /// The server answers, and shows what the primary has.
     package func catchUp(_ server: String) { state.withLock { $0.stale[server] = nil } }
 
-    /// Makes the next operation of this kind fail. Several faults of one kind strike one operation each, in order.
+    /// Makes the next operation of this kind fail. Several faults of one kind affect one operation each, in order.
     package func fail(next operation: DNSOperation, with fault: DNSFault) {
         state.withLock { $0.faults[operation, default: []].append(fault) }
     }
@@ -119,7 +119,7 @@ package enum DNSOperation: String, Hashable, Sendable, CaseIterable {
 
 /// A way in which an operation of the in-memory provider fails.
 package enum DNSFault: Hashable, Sendable, CaseIterable {
-    /// The primary is not there. Nothing happens, and the caller knows.
+    /// The primary is unavailable. Nothing happens, and the caller knows.
     case unavailable
     /// The message is lost. Nothing happens, but the caller cannot know.
     case outcomeUnknownBeforeEffect

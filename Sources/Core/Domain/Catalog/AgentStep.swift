@@ -1,4 +1,4 @@
-/// A step that an agent carries out. It has a hook for each thing in its own file, and for each action on it.
+/// A step that an agent runs. The agent has one hook per resource in its agent.yaml and per action on that resource.
 package enum AgentStep: Hashable, Sendable, CaseIterable {
     case hook
     /// Code outside the catalogue matches on the action alone (``Action/databaseAction``), so that every engine meets the same gates.
@@ -34,7 +34,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
 
     package var databaseAction: DatabaseAction? { if case .database(_, let action) = self { action } else { nil } }
 
-    /// What it acts on; the parameter that names it is called the same.
+    /// The kind of resource it acts on; also the name of the parameter that selects it.
     package var subject: AgentNoun {
         switch self {
         case .hook: .hook
@@ -45,7 +45,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// Whether each agent of the region that has the hook does it, not one of them.
+    /// Whether it runs on every agent of the region that has the hook, rather than on one.
     package func isForEachAgent(_ parameters: Parameters) -> Bool {
         switch self {
         case .hook, .service: parameters["everywhere"] == .flag(true)
@@ -55,7 +55,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The agent's hook that does it with these parameters.
+    /// The agent hook that implements the step with these parameters.
     package func hook(_ parameters: Parameters) -> HookName? {
         guard let name = parameters[subject.rawValue]?.scalarText else { return nil }
         return switch self {
@@ -67,7 +67,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// What the plan tells that hook besides.
+    /// The additional parameters that the plan passes to that hook.
     package func hookParameters(_ parameters: Parameters) -> [String: String] {
         switch self {
         case .hook:
@@ -85,7 +85,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// The items of a list, each under the prefix with its number, from 1 on.
+    /// The list's items, keyed by the prefix plus a 1-based index.
     private static func numbered(_ prefix: String, _ list: Parameter?) -> [String: String] {
         guard case .list(let items)? = list else { return [:] }
         return Dictionary(
@@ -94,7 +94,7 @@ package enum AgentStep: Hashable, Sendable, CaseIterable {
     }
 }
 
-/// What agents have under names of their own, each kind in a table of their file: `hooks`, `databases` and so on.
+/// A kind of named resource in agent.yaml, each with its own table: `hooks`, `databases` and so on.
 package enum AgentNoun: String, Hashable, Sendable {
     case hook
     case database
@@ -102,7 +102,7 @@ package enum AgentNoun: String, Hashable, Sendable {
     case parameter
     case service
 
-    /// The names of such things on an agent that has these hooks.
+    /// The names of such resources on an agent that has these hooks.
     package func names(in hooks: some Sequence<HookName>) -> [String] {
         let prefixes =
             switch self {
@@ -120,10 +120,11 @@ package enum AgentNoun: String, Hashable, Sendable {
 }
 
 extension HookName {
-    /// Whether agents make hooks with such a name of what else their file defines.
+    /// Whether agents generate hooks with this name from other resources in agent.yaml.
     package var isAgentsOwn: Bool { isReserved || !AgentNoun.service.names(in: [self]).isEmpty }
 
-    /// Whether no hook of the file may have such a name. Services came later, and a hook that is named like one of theirs goes before it.
+    /// Whether agent.yaml may not define a hook with this name. Service hook names are not reserved: services were
+    /// added later, so a user-defined hook of the same name takes precedence.
     package var isReserved: Bool {
         (DatabaseEngine.allCases.map(\.prefix) + [BackupName.prefix, ParameterName.prefix]).contains {
             rawValue.hasPrefix($0)
@@ -144,7 +145,7 @@ extension AgentStep {
         ],
         outputs: .namedByStep,
         actsOutside: true,
-        // An agent refuses an order under a term or epoch lower than the highest it has seen.
+        // An agent refuses a request under a term or epoch lower than the highest it has seen.
         isFenced: true,
         // Only the author of a command knows whether it may run twice.
         isSafeToRepeat: false
@@ -160,7 +161,7 @@ extension AgentStep {
         outputs: .namedByStep,
         actsOutside: true,
         isFenced: true,
-        // All of the data are copied, and the log of days may have to be applied.
+        // All data must be copied, and days of WAL may have to be replayed.
         defaultTimeout: .seconds(6 * 3600),
         // It only changes its own copy.
         isSafeToRepeat: true

@@ -1,6 +1,7 @@
 /// A closed set of things that a plan can name after `uses:`.
 ///
-/// To add one: a case in its enumeration, and its value in the same file. The compiler then names the factory that does not make it yet.
+/// To add one, add an enum case and its entry in the same file. The compiler then flags the factory that does not
+/// handle it yet.
 package protocol Kind: RawRepresentable, CaseIterable, Hashable, Sendable where RawValue == String {
     /// What one of them is called in a message, for example `step`.
     static var noun: String { get }
@@ -9,11 +10,11 @@ package protocol Kind: RawRepresentable, CaseIterable, Hashable, Sendable where 
 }
 
 extension Kind {
-    /// The names that may stand after `uses:`.
+    /// The valid values of `uses:`.
     package static var knownNames: [String] { allCases.map(\.rawValue) }
 }
 
-/// What a plan names after `uses:`, looked up once: when it is read.
+/// A plan's `uses:` value, resolved once at parse time.
 package struct Use<SomeKind: Kind>: Sendable {
     /// As the plan writes it.
     package let name: String
@@ -52,7 +53,7 @@ extension Use: Codable {
     }
 }
 
-/// What one kind of step, check, DNS provider or channel means, needs and gives.
+/// The description, parameters and outputs of one kind of step, check, DNS provider or channel.
 package struct CatalogEntry: Hashable, Sendable {
     /// Where the names of its outputs come from.
     package enum Outputs: Hashable, Sendable {
@@ -61,7 +62,7 @@ package struct CatalogEntry: Hashable, Sendable {
         case namedByStep
     }
 
-    /// One line for people.
+    /// A one-line message.
     package var meaning: String
     package var parameters: [ParameterDescription]
     /// Sets of parameters of which exactly one set must be given; empty where there is no choice.
@@ -69,14 +70,14 @@ package struct CatalogEntry: Hashable, Sendable {
     package var outputs: Outputs
     /// Whether it changes something outside Holdfast.
     package var actsOutside: Bool
-    /// Whether what it acts on refuses a stale epoch by itself (rule S3).
+    /// Whether the system it acts on rejects a stale epoch by itself (rule S3).
     package var isFenced: Bool
-    /// How long one try of a step may take where the plan does not say.
+    /// The timeout of one attempt, unless the plan sets one.
     package var defaultTimeout: Duration
-    /// Whether it decides where customers write, so that it waits until the region that the application leaves is fenced.
+    /// Whether it determines where customers write, and so must wait until the source region is fenced.
     package var needsFence: Bool
-    /// Whether a step whose outcome is unknown may be tried again without a person having looked: a late first try then does no harm
-    /// beside the second.
+    /// Whether a step with an unknown outcome may be retried without an operator's review, because a late first attempt
+    /// is harmless alongside the second.
     package var isSafeToRepeat: Bool
 
     package init(
@@ -103,7 +104,7 @@ package struct CatalogEntry: Hashable, Sendable {
 
     package func parameter(_ name: String) -> ParameterDescription? { parameters.first { $0.name == name } }
 
-    /// The parameters as this kind takes them: where it expects a list, one value stands for a list of itself.
+    /// Normalises the parameters: where a list is expected, a single value becomes a one-element list.
     package func completing(_ given: Parameters) -> Parameters {
         var complete = given
         for (name, value) in given {
@@ -119,7 +120,7 @@ package struct ParameterDescription: Hashable, Sendable {
     package var name: String
     package var type: ParameterType
     package var isRequired: Bool
-    /// One line for people.
+    /// A one-line message.
     package var meaning: String
 
     package static func required(_ name: String, _ type: ParameterType, _ meaning: String) -> ParameterDescription {
@@ -135,13 +136,13 @@ package indirect enum ParameterType: Hashable, Sendable {
     case text
     /// `http://…` or `https://…`.
     case url
-    /// A host name or an address, with a port where it is not the usual one.
+    /// A host name or an address, with a port where it is not the default.
     case host
     /// An IP address without a port.
     case address
     /// The name of a DNS zone.
     case zone
-    /// A name that customers ask for; it may begin with `*.`.
+    /// A customer-facing domain name; may begin with `*.`.
     case domain
     /// An e-mail address without a name.
     case email
@@ -153,22 +154,22 @@ package indirect enum ParameterType: Hashable, Sendable {
     case flag
     case number(ClosedRange<Int>)
     case decimal
-    /// One of a few words.
+    /// One of a fixed set of strings.
     case choice([String])
     case list(ParameterType)
-    /// Names with a text, number or flag each, which reach a command as environment variables.
+    /// A map of names to strings, numbers or flags, passed to a command as environment variables.
     case settings
     case either(ParameterType, ParameterType)
 
-    /// The name of something in the agents' own files.
+    /// The name of a resource in agent.yaml.
     case agents(AgentNoun)
 
-    // Names of things that stand elsewhere in the plan.
+    // References to names defined elsewhere in the plan.
     case region
     case dnsGroup
     case channel
 
-    /// The type for people.
+    /// A human-readable description of the type.
     package var text: String {
         switch self {
         case .text: "a text"
@@ -197,7 +198,8 @@ package indirect enum ParameterType: Hashable, Sendable {
 }
 
 extension ParameterType {
-    /// Whether the value has this type. A text with `{{…}}` in it is not known yet and passes wherever a text may stand.
+    /// Whether the value has this type. A string containing `{{…}}` is not resolved yet and is accepted wherever a
+    /// string is.
     package func accepts(_ value: Parameter) -> Bool {
         switch (self, value) {
         case (.list(let element), .list(let items)): !items.isEmpty && items.allSatisfy { element.accepts($0) }
@@ -231,7 +233,7 @@ extension ParameterType {
         }
     }
 
-    /// Whether its values are written as texts, so that a template may stand for one.
+    /// Whether its values are written as strings, so a template is allowed.
     private var isText: Bool {
         switch self {
         case .flag, .number, .decimal, .list, .settings, .either: false
@@ -247,7 +249,7 @@ extension ParameterType {
             && Set(table.keys.map { $0.uppercased() }).count == table.count
     }
 
-    /// What may be part of the name of an environment variable (POSIX.1-2017, 8.1).
+    /// Whether the name is valid as part of an environment variable's name (POSIX.1-2017, 8.1).
     private static func isSettingName(_ name: String) -> Bool {
         !name.isEmpty && name.utf8.allSatisfy { $0.isLetter || $0.isDigit || $0 == UInt8(ascii: "_") }
     }

@@ -1,4 +1,4 @@
-/// How people can be told. `ChannelNotifierFactory` makes what tells them.
+/// A kind of notification channel. `ChannelNotifierFactory` creates the notifiers.
 package enum ChannelKind: String, Kind {
     case webhook
     case pagerDuty = "pagerduty"
@@ -22,7 +22,7 @@ package enum ChannelKind: String, Kind {
         }
     }
 
-    /// Whether it is there for customers only.
+    /// Whether the channel is customer-facing only.
     package var isPublic: Bool {
         switch self {
         case .statusPage, .mastodon: true

@@ -1,4 +1,4 @@
-// What services of AWS say.
+// Checks that query AWS services.
 extension CheckKind {
     static let cloudFrontTraits = Traits(
         entry: CatalogEntry(
@@ -21,7 +21,7 @@ extension CheckKind {
             parameters: ParameterDescription.ofAWS
         ),
         findsItsRegion: true,
-        // Route 53 looks at whole minutes, and each request costs money.
+        // Route 53 evaluates whole minutes, and each request is billed.
         every: .seconds(20),
         timeout: .seconds(10)
     )
@@ -77,7 +77,7 @@ extension CheckKind {
             alternatives: [["above"], ["below"]]
         ),
         findsItsRegion: true,
-        // Each question costs money.
+        // Each request is billed.
         every: .seconds(60),
         timeout: .seconds(8)
     )
@@ -93,7 +93,7 @@ extension CheckKind {
             ] + ParameterDescription.ofCloudWatch
         ),
         findsItsRegion: true,
-        // An account may ask a few times a second.
+        // An account is rate-limited to a few requests per second.
         every: .seconds(30),
         timeout: .seconds(20)
     )

@@ -1,4 +1,4 @@
-/// What a check can look at. `LocalCheckRunner` has the agents' part.
+/// A kind of health check. `LocalCheckRunner` implements them on agents.
 package enum CheckKind: String, Kind {
     case http
     case tcp
@@ -52,13 +52,13 @@ package enum CheckKind: String, Kind {
     /// Whether it can measure what a failover would lose, if the plan asks for that.
     package var canMeasureLoss: Bool { traits.canMeasureLoss }
 
-    /// Whether it looks at a database of the agent's own host.
+    /// Whether it probes a database on the agent's own host.
     package var looksAtDatabase: Bool { traits.subject == .database }
 
     /// Whether it reads the replication state of such a database, on whichever engine.
     package var readsReplication: Bool { looksAtDatabase && measure == .replicationLag }
 
-    /// Whether it asks a service of AWS, which does not show whether customers reach a region.
+    /// Whether it queries an AWS service, which does not show whether customers can reach a region.
     package var asksAWS: Bool {
         switch self {
         case .cloudWatchAlarm, .cloudWatchMetric, .cloudWatchLogs, .cloudFront, .manifest, .bucket, .cloudFormation,
@@ -68,11 +68,11 @@ package enum CheckKind: String, Kind {
         }
     }
 
-    /// Whether it is about the region that it is to look at although no parameter names that.
+    /// Whether it is specific to its subject region even though no parameter names that region.
     package var findsItsRegion: Bool { traits.subject != nil || traits.findsItsRegion }
 
-    /// The step whose hook shows that an agent has the database, backups, service or parameter that the check looks at; `nil` for other
-    /// checks.
+    /// The step whose hook shows that an agent has the database, backups, service or parameter that the check probes;
+    /// `nil` for other checks.
     package var ownersStep: AgentStep? {
         switch traits.subject {
         case .database: .database(.postgres, .promote)
@@ -83,21 +83,21 @@ package enum CheckKind: String, Kind {
         }
     }
 
-    /// That hook.
+    /// The hook of ``ownersStep``.
     package func ownersHook(_ parameters: Parameters) -> HookName? { ownersStep?.hook(parameters) }
 }
 
 // MARK: The kinds
 
 extension CheckKind {
-    /// All that is known of one kind, in one value.
+    /// All properties of one kind.
     struct Traits {
         var entry: CatalogEntry
-        /// What it looks at in the agent's own file, if anything.
+        /// The kind of agent.yaml resource that it probes, if any.
         var subject: AgentNoun?
         var measure: CheckDefinition.Measure?
         var canMeasureLoss = false
-        /// For one that looks at nothing in the agent's own file.
+        /// Only for checks that probe no agent.yaml resource.
         var findsItsRegion = false
         var every = Duration.seconds(1)
         var timeout = Duration.seconds(2)
@@ -222,7 +222,7 @@ extension CheckKind {
     )
 }
 
-// What a recovery will rest on.
+// Checks of recovery prerequisites.
 extension CheckKind {
     private static let bucketTraits = Traits(
         entry: CatalogEntry(
@@ -259,14 +259,14 @@ extension CheckKind {
 }
 
 extension ParameterDescription {
-    /// How a service of AWS is reached.
+    /// The parameters for connecting to an AWS service.
     static let ofAWS: [ParameterDescription] = [
         .optional("credentials_file", .file, "a file of the AWS command line; default: what that finds itself"),
         .optional("profile", .text, "the profile in that file; default: default"),
         .optional("endpoint", .url, "another URL of the service"),
     ]
 
-    /// What is expected of a web server's response, and how to ask for it.
+    /// The parameters for an HTTP request and its expected response.
     static let ofWebResponse: [ParameterDescription] = [
         .optional("statuses", .list(.number(100...599)), "accepted status codes; default: any 2xx"),
         .optional("contains", .text, "a text that the body must contain"),

@@ -1,4 +1,4 @@
-/// A step that the leader carries out, on something outside Holdfast. `StepWork` does it.
+/// A step that the leader runs against an external system. `StepWork` implements it.
 package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
     case dnsFailover = "dns.failover"
     case httpVerify = "http.verify"
@@ -21,8 +21,8 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
         actsOutside: true,
         isFenced: true,
         needsFence: true,
-        // The change names what must stand before it (safety contract, 3.4), so that of two equal changes only the first does
-        // anything.
+        // The change is conditional on the current state (safety contract, 3.4), so only the first of two identical
+        // changes takes effect.
         isSafeToRepeat: true
     )
 
@@ -55,7 +55,7 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
             ),
         ],
         actsOutside: true,
-        // Two messages are better than none, and receivers recognise repetitions.
+        // A duplicate message is better than none, and receivers deduplicate.
         isSafeToRepeat: true
     )
 }

@@ -1,4 +1,4 @@
-/// How DNS records can be changed. `DNSGroupProviderFactory` makes what changes them.
+/// A kind of DNS provider. `DNSGroupProviderFactory` creates the providers.
 package enum DNSProviderKind: String, Kind {
     case rfc2136
     case route53

@@ -1,17 +1,17 @@
-/// What a step does to a database that an agent's file names: its role in a runbook, whatever the engine.
+/// What a step does to a database named in agent.yaml: its role in a runbook, independent of the engine.
 package enum DatabaseAction: String, Hashable, Sendable, CaseIterable {
     /// A standby becomes the primary.
     case promote
-    /// A server stops taking writes, also after a restart.
+    /// A server stops accepting writes, even across a restart.
     case fence
-    /// A fenced server takes writes again.
+    /// A fenced server accepts writes again.
     case unfence
     /// An old primary becomes a standby of its successor.
     case rejoin
     /// A standby follows the current primary.
     case follow
 
-    /// The hooks that do it to a database of this name, one for each engine.
+    /// The hooks that perform the action on the named database, one per engine.
     package func hooks(for database: DatabaseName) -> [HookName] {
         DatabaseEngine.allCases.map { $0.hook(self, for: database) }
     }
@@ -21,7 +21,7 @@ package enum DatabaseAction: String, Hashable, Sendable, CaseIterable {
 package enum DatabaseEngine: String, Hashable, Sendable, CaseIterable {
     case postgres
 
-    /// How the names of its steps and hooks begin, and no others.
+    /// The prefix reserved for its steps and hooks.
     package var prefix: String { "\(rawValue)." }
 
     /// The step's name in a runbook.
@@ -39,7 +39,7 @@ package enum DatabaseEngine: String, Hashable, Sendable, CaseIterable {
 }
 
 extension [HookName] {
-    /// Whether an agent with these hooks can do it to the database.
+    /// Whether an agent with these hooks can perform the action on the database.
     package func contains(_ action: DatabaseAction, for database: String) -> Bool {
         action.hooks(for: DatabaseName(database)).contains(where: contains)
     }
@@ -89,7 +89,7 @@ extension DatabaseAction {
             isFenced: true,
             defaultTimeout: timeout,
             needsFence: true,
-            // The next try may go to another agent, and act on another server.
+            // The next attempt may go to another agent, and act on another server.
             isSafeToRepeat: false
         )
     }

@@ -1,27 +1,28 @@
-/// What agents can do with a service that their own file names: each action is one of their hooks.
+/// An action on a service named in agent.yaml. Each action is one of the agent's hooks.
 package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
-    /// It starts again, with its present settings.
+    /// Restarts it with its current configuration.
     case restart = "service.restart"
-    /// The version before the present one serves customers again.
+    /// Rolls back to the previous version.
     case rollback = "service.rollback"
-    /// Copies of its pages near the customers are dropped.
+    /// Invalidates its pages in the edge caches.
     case invalidate = "cloudfront.invalidate"
-    /// Customers who ask for a name get another distribution.
+    /// Moves a domain name to another distribution.
     case moveAlias = "cloudfront.move_alias"
-    /// Objects that were deleted or overwritten come back.
+    /// Restores deleted or overwritten objects.
     case restore = "s3.restore"
-    /// It is written down which objects a bucket has.
+    /// Records a manifest of the bucket's objects.
     case manifest = "s3.manifest"
-    /// A stack is compared with its template.
+    /// Compares a stack with its template.
     case compare = "cloudformation.compare"
 
-    /// What the agent's command for it is called.
+    /// The name of the agent's subcommand for it.
     package var verb: String { rawValue.split(separator: ".").last.map { String($0) } ?? rawValue }
 
     /// The name of the hook that does it.
     package func hook(for service: ServiceName) -> HookName { HookName("\(rawValue).\(service)") }
 
-    /// The parameter with the paths that are dropped, and how each is called in the environment of the hook, before its number.
+    /// The parameter that lists the paths to invalidate, and the prefix of their numbered variables in the hook's
+    /// environment.
     package static let paths = "paths"
     package static let path = "path_"
 
@@ -99,7 +100,7 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
             actsOutside: true,
             isFenced: true,
             defaultTimeout: timeout,
-            // Each run finds what the one before has done.
+            // Idempotent: each run sees what the previous one did.
             isSafeToRepeat: true
         )
     }

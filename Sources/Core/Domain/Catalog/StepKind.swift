@@ -1,11 +1,11 @@
-/// What a step of a runbook can do, by who carries it out.
+/// A kind of runbook step, grouped by who runs it.
 package enum StepKind: Kind {
     /// An agent of the region that the step names.
     case agent(AgentStep)
     case controller(ControllerStep)
     /// Only a record in the journal.
     case activate
-    /// A person, by an answer.
+    /// An operator, by approving or rejecting.
     case approval
 
     package static let noun = "step"
@@ -52,7 +52,7 @@ package enum StepKind: Kind {
     private static let approvalEntry = CatalogEntry(
         meaning: "Asks a person and waits for the answer; the step fails if it is rejected.",
         parameters: [.required("question", .text, "the question")],
-        // People take longer than machines.
+        // Operators need far longer than automated steps.
         defaultTimeout: .seconds(3600),
         // The journal has the answer if it was given.
         isSafeToRepeat: true
@@ -60,12 +60,12 @@ package enum StepKind: Kind {
 }
 
 extension Action {
-    /// The step of an agent that it is, if it is one.
+    /// The agent step, if the action is one.
     package var agentStep: AgentStep? { if case .agent(let step)? = uses.kind { step } else { nil } }
 
     /// What it does to a database, on whichever engine.
     package var databaseAction: DatabaseAction? { agentStep?.databaseAction }
 
-    /// The step of a controller that it is, if it is one.
+    /// The controller step, if the action is one.
     package var controllerStep: ControllerStep? { if case .controller(let step)? = uses.kind { step } else { nil } }
 }

@@ -1,7 +1,7 @@
-/// A part of a backup: some records as they are stored, and how the state stood when they were read.
+/// One page of a backup: records as stored, and the state at the time they were read.
 package struct BackupPage: Hashable, Codable, Sendable {
     package var head: BackupHead
-    /// Records in order, each the JSON that was first encoded.
+    /// Records in order, each as its original JSON encoding.
     package var records: [String]
 
     package init(head: BackupHead, records: [String]) {
@@ -12,9 +12,10 @@ package struct BackupPage: Hashable, Codable, Sendable {
 
 /// The part of the state that a backup keeps beside the journal, and where the journal ends.
 ///
-/// The board, the plans and the freezes follow from the journal (``CoordinationState/replay(_:)``); these numbers do not.
+/// The snapshot, the plans and the freezes are derived from the journal (``CoordinationState/replay(_:)``); these
+/// values are not.
 package struct BackupHead: Hashable, Codable, Sendable {
-    /// Whose backup it is.
+    /// The controller that produced the backup.
     package var controller: ControllerID
     package var at: Timestamp
     /// The last record.
@@ -45,7 +46,7 @@ package struct BackupHead: Hashable, Codable, Sendable {
 }
 
 extension CoordinationState {
-    /// Adopts what the journal does not say. To be called when all of it was replayed.
+    /// Adopts the state that the journal does not contain. Call it after replaying the whole journal.
     package mutating func adopt(_ head: BackupHead) {
         snapshot.controllerSet = head.controllers
         snapshot.places = head.places

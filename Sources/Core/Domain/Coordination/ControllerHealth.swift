@@ -1,11 +1,11 @@
-/// What a controller has measured of its own ability to take part in a failover. It publishes this beside its verdicts, because the
-/// controller that answers `holdfast ready` may be the one that is lost.
+/// A controller's self-assessment of its ability to take part in a failover. It is published with the verdicts, because
+/// the controller that answers `holdfast ready` may be the one that fails.
 package struct ControllerHealth: Hashable, Codable, Sendable {
     /// The members of the coordination store, as seen from this controller; empty before the first probe, and where there are none.
     package var storeMembers: [StoreMember]
-    /// The regions of which it does not hear every agent; `nil` until agents have had the time to connect.
+    /// The regions in which it does not receive reports from every agent; `nil` until agents have had time to connect.
     package var unheard: [UnheardAgents]?
-    /// The last grants that it would have to wait out before it votes; at most one for each application.
+    /// The handover grants that it would have to wait out before it votes; at most one for each application.
     package var awaitedGrants: [AwaitedGrant]
     package var defects: [ControllerDefect]
 
@@ -21,7 +21,7 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
         self.defects = defects
     }
 
-    /// Whether it hears the agent; `nil` where it does not say.
+    /// Whether it receives the agent's reports; `nil` if unknown.
     package func hears(_ agent: AgentID, in region: RegionID) -> Bool? {
         guard let unheard else { return nil }
         guard let listed = unheard.first(where: { $0.region == region })?.agents else { return true }
@@ -30,21 +30,21 @@ package struct ControllerHealth: Hashable, Codable, Sendable {
         return isBeyondList ? nil : true
     }
 
-    /// Whether it is known to hear too few agents of the region for that region's evidence to count.
+    /// Whether it is known to receive reports from too few of the region's agents for that region's evidence to count.
     package func lacksMajority(in region: RegionID) -> Bool {
         unheard?.contains { $0.region == region && !$0.hearsMajority } ?? false
     }
 }
 
-/// The agents of one region that a controller does not hear.
+/// The agents of one region that a controller receives no reports from.
 package struct UnheardAgents: Hashable, Codable, Sendable {
     package var region: RegionID
     /// The first ``mostListed`` by name.
     package var agents: [AgentID]
-    /// Whether it still hears a majority of the region's expected agents.
+    /// Whether it still receives reports from a majority of the region's expected agents.
     package var hearsMajority: Bool
 
-    /// A publication stays small when a region of thousands is lost.
+    /// Keeps the publication small when a region with thousands of agents is lost.
     package static let mostListed = 100
 
     package init(region: RegionID, agents: [AgentID], hearsMajority: Bool) {
@@ -54,7 +54,7 @@ package struct UnheardAgents: Hashable, Codable, Sendable {
     }
 }
 
-/// A last grant that a guardian may still hold for its full length (safety contract, 3.1 rule 6).
+/// A handover grant that a lease holder may still hold for its full length (safety contract, 3.1 rule 6).
 package struct AwaitedGrant: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var agent: AgentID
@@ -69,7 +69,7 @@ package struct AwaitedGrant: Hashable, Codable, Sendable {
 
 /// A reason why a controller could not lead, or not vote, for any application.
 package struct ControllerDefect: Hashable, Codable, Sendable {
-    /// What it is about, always in the same words.
+    /// The affected component; the text is stable.
     package var part: String
     /// What is wrong, and the fix.
     package var reason: String
@@ -82,17 +82,17 @@ package struct ControllerDefect: Hashable, Codable, Sendable {
 
 /// A voting member of etcd, as one controller has last probed it.
 package struct StoreMember: Hashable, Codable, Sendable {
-    /// In the order of how much each says: where controllers differ, the first counts.
+    /// In order of precedence: where controllers disagree, the earliest case wins.
     package enum State: String, Hashable, Codable, Sendable, CaseIterable {
-        /// It has raised an alarm, so that no member takes writes.
+        /// It has raised an alarm, so no member accepts writes.
         case alarm
         /// Its database is close to the quota, at which it raises an alarm.
         case almostFull
         /// It serves linearisable reads, which takes a quorum.
         case healthy
-        /// It answers, and knows no leader.
+        /// It responds but has no leader.
         case partitioned
-        /// It answers, and refuses the controller.
+        /// It responds but rejects the controller.
         case refusing
         case unreachable
         /// The controller has no endpoint for it, and so cannot probe it.
@@ -144,9 +144,9 @@ package struct StoreProbe: Hashable, Sendable {
     package var members: [StoreMember]
     /// How far this host's clock is ahead of that of each member that answered, to the second.
     package var clockOffsets: [Duration]
-    /// The directory of this controller's copy of the journal, if its disk has no room left.
+    /// The directory of this controller's copy of the journal, if its disk is full.
     package var fullDirectory: String?
-    /// Why the store cannot be used any more although it answers, with the fix.
+    /// Why the store is unusable although it responds, and the fix.
     package var damage: String?
 
     package init(

@@ -1,18 +1,20 @@
-/// The state of the controllers as the coordination store shows it, at one moment.
+/// A point-in-time view of the controllers' state in the coordination store.
 package struct CoordinationSnapshot: Hashable, Sendable {
     package var controllerSet: ControllerSetDescription
-    /// The outgoing controllers that have recorded, for the present set, that no grant of theirs under an earlier one is alive.
+    /// The outgoing controllers that have recorded, for the current set, that all their grants under earlier sets have
+    /// expired.
     package var oldGrantsEnded: Set<ControllerID>
     package var applications: [ApplicationID: ApplicationSnapshot]
     /// The last publications of the controllers that are online.
     package var publications: [ControllerID: Publication]
-    /// Where each controller that ever registered stands.
+    /// The location of every controller that ever registered.
     package var places: [ControllerID: ControllerPlace]
     package var leader: ControllerID?
     package var term: Term
     /// The last record of the journal.
     package var position: JournalPosition
-    /// The last grants that controllers left to guardians at a planned stop, until their next processes know that these have ended.
+    /// The extended grants that controllers issued at graceful shutdown, kept until their next processes know that they
+    /// have expired.
     package var handOvers: [ControllerID: HandOver]
 
     package init(
@@ -40,7 +42,7 @@ package struct CoordinationSnapshot: Hashable, Sendable {
     /// The verdicts of a controller on the regions; `nil` if it is offline.
     package func opinions(of controller: ControllerID) -> [VerdictOpinion]? { publications[controller]?.opinions }
 
-    /// How long a vote may have to wait for the last grants of a controller, if the wait begins now.
+    /// How long a vote may have to wait for the handover grants of a controller, if the wait begins now.
     package func longestWaitForHandOver(of application: ApplicationID) -> Duration {
         let epoch = applications[application]?.assignment.epoch
         let left = handOvers.filter { controllerSet.everyone.contains($0.key) }.values.flatMap(\.entries)
@@ -49,13 +51,13 @@ package struct CoordinationSnapshot: Hashable, Sendable {
     }
 }
 
-/// The part of the board that is about one application.
+/// The part of the snapshot that is about one application.
 package struct ApplicationSnapshot: Hashable, Codable, Sendable {
     package var assignment: Assignment
     package var openProposal: Proposal?
     /// The highest number that any proposal has had.
     package var lastProposal: ProposalNumber
-    /// The votes that stand, for the open proposal.
+    /// The valid votes for the open proposal.
     package var votes: [ControllerID: Vote]
     /// The sequence that each controller's next vote has to carry.
     package var sequences: [ControllerID: VoteSequence]
@@ -74,28 +76,30 @@ package struct ApplicationSnapshot: Hashable, Codable, Sendable {
         self.sequences = sequences
     }
 
-    /// The proposals up to this one are over.
+    /// All proposals up to and including this one are closed or committed.
     package var proposalsOver: ProposalNumber {
         guard let open = openProposal else { return lastProposal }
         return ProposalNumber(open.number.rawValue - 1)
     }
 }
 
-/// Everything that a controller publishes together. The number counts from one in each process, so that the store recognises a late one.
+/// Everything that a controller publishes in one write. The number starts at 1 in each process, so the store can detect
+/// a stale publication.
 package struct Publication: Hashable, Codable, Sendable {
     package var number: UInt64
     package var opinions: [VerdictOpinion]
     /// The applications for which no grant of this controller is valid on any clock; `nil` if unknown.
     package var withoutGrant: [ApplicationID]?
-    /// The services that a failover may need of this controller and that fail; `nil` while it has not tried them all.
+    /// The services that this controller may need for a failover and that are failing; `nil` until it has probed them
+    /// all.
     package var shortfalls: [Shortfall]?
-    /// What people have acknowledged by links at this controller, for the leader; `nil` for nothing.
+    /// Pages acknowledged through links at this controller, to be picked up by the leader; `nil` if there are none.
     package var acknowledgements: [LinkAcknowledgement]?
-    /// The journal's records that it can read (``JournalKinds``); `nil` from controllers before this key.
+    /// The journal record kinds that it can read (``JournalKinds``); `nil` from controllers that predate this field.
     package var journalKinds: Int?
-    /// Whether it could take part in a failover; `nil` from controllers before this key.
+    /// Whether it could take part in a failover; `nil` from controllers that predate this field.
     package var health: ControllerHealth?
-    /// Tells its data directory on its running host from every copy of it; `nil` where that is not known.
+    /// Distinguishes its data directory on its running host from any copy of it; `nil` if unknown.
     package var instance: String?
 
     package init(
@@ -126,7 +130,7 @@ package struct Shortfall: Hashable, Codable, Sendable {
     package var channel: ChannelID?
     /// The group of DNS records, if it is about one.
     package var dns: DNSGroupID?
-    /// For people: `DNS web` or `channel on-call`.
+    /// For display: `DNS web` or `channel on-call`.
     package var part: String
     package var reason: String
 
@@ -151,7 +155,7 @@ package struct VerdictOpinion: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var region: RegionID
     package var verdict: Verdict
-    /// The version of the plan that it was judged by. Under another plan it does not count: the checks may have differed.
+    /// The plan version that the verdict is based on. It does not count under another version, whose checks may differ.
     package var planVersion: PlanVersion
 
     package init(application: ApplicationID, planVersion: PlanVersion, region: RegionID, verdict: Verdict) {

@@ -1,5 +1,5 @@
 extension CoordinationState {
-    /// Takes events into the board, in order, under a leadership (rules 0 and 4). All of them, or none.
+    /// Applies events to the snapshot, in order and atomically, under a leader's term (rules 0 and 4).
     ///
     /// - Returns: the records to store.
     package mutating func append(
@@ -98,7 +98,7 @@ extension CoordinationState {
         snapshot.applications[id] = application
     }
 
-    /// The only way in which an epoch moves (rule 4).
+    /// The only way an epoch advances (rule 4).
     private mutating func commit(
         _ proposal: Proposal,
         planVersion: PlanVersion,
@@ -133,7 +133,8 @@ extension CoordinationState {
         }
     }
 
-    /// Every vote that the record will name stands, and they are a majority of the controller set.
+    /// Requires that every vote named in the record is still valid, and that they form a majority of the controller
+    /// set.
     private func requireMajority(
         _ votes: [ControllerID],
         in application: ApplicationSnapshot,
@@ -183,7 +184,7 @@ extension CoordinationState {
 }
 
 extension ApplicationSnapshot {
-    /// A proposal that is over voids its votes.
+    /// Ending a proposal voids its votes.
     fileprivate mutating func endProposal() {
         openProposal = nil
         votes = [:]

@@ -16,9 +16,9 @@ package struct CoordinationState: Hashable, Sendable {
     /// The longest lease terms ever stored.
     package var longestTerms: LeaseTerms
 
-    /// An order of an operator that nothing be moved.
+    /// An operator's block on failovers and switchovers.
     package struct Freeze: Hashable, Sendable {
-        /// Its end in wall time, if it has one.
+        /// When it expires, in wall-clock time, if ever.
         package var until: Timestamp?
 
         package init(until: Timestamp?) { self.until = until }
@@ -45,8 +45,8 @@ package struct CoordinationState: Hashable, Sendable {
 // MARK: - Processes and votes
 
 extension CoordinationState {
-    /// A new process of a controller (rule 6): its predecessor loses its leadership and its publication, and its votes are withdrawn;
-    /// the next sequences refuse votes that are still on their way.
+    /// Registers a new process of a controller (rule 6). Its predecessor loses its leadership and its publication, and
+    /// its votes are withdrawn. Advancing the sequences rejects votes that are still in flight.
     package mutating func register(_ controller: ControllerID, at place: ControllerPlace) -> ControllerProcess {
         let process = (processes[controller] ?? 0).next
         processes[controller] = process
@@ -59,7 +59,7 @@ extension CoordinationState {
         return ControllerProcess(controller: controller, process: process)
     }
 
-    /// Writes a vote (rule 3). The same vote again is the same vote.
+    /// Writes a vote (rule 3). Idempotent.
     package mutating func cast(_ vote: Vote) throws(StoreRefusal) {
         try requireCurrent(ControllerProcess(controller: vote.controller, process: vote.process))
         try requireMember(vote.controller)
@@ -79,7 +79,7 @@ extension CoordinationState {
         snapshot.applications[vote.application] = application
     }
 
-    /// Withdraws the present vote, if any (rule 5).
+    /// Withdraws the current vote, if any (rule 5).
     ///
     /// - Returns: the sequence that the next vote has to carry. A vote with an older one is refused, even if there was none.
     package mutating func withdraw(
@@ -100,13 +100,13 @@ extension CoordinationState {
         longestTerms = longestTerms.union(terms)
     }
 
-    /// Stores what a process leaves to guardians, before it is given to them.
+    /// Stores a process's handover grants, before they are sent to lease holders.
     package mutating func leave(_ handOver: HandOver, by process: ControllerProcess) throws(StoreRefusal) {
         try requireCurrent(process)
         snapshot.handOvers[process.controller] = handOver
     }
 
-    /// Forgets what a controller has left when all of it has ended; a late order does not forget what was left since.
+    /// Removes a controller's handover grants once all have expired. A late request does not remove a newer handover.
     package mutating func forget(_ handOver: HandOver, of owner: ControllerID, by process: ControllerProcess)
         throws(StoreRefusal)
     {
@@ -114,8 +114,8 @@ extension CoordinationState {
         if snapshot.handOvers[owner] == handOver { snapshot.handOvers[owner] = nil }
     }
 
-    /// Takes down that no grant of a controller under a set before this version is alive (rule 7). It stays true of all its
-    /// later processes: each reads the set in its first transaction, before it grants anything.
+    /// Records that all of a controller's grants under sets before this version have expired (rule 7). This stays true
+    /// for its later processes: each reads the set in its first transaction, before it grants anything.
     package mutating func recordOldGrantsEnded(
         by process: ControllerProcess,
         before version: ControllerSetVersion
@@ -133,7 +133,7 @@ extension CoordinationState {
         snapshot.oldGrantsEnded.insert(process.controller)
     }
 
-    /// Replaces the publication of a controller, unless a later one is there already. It obliges nothing (rule 0).
+    /// Replaces a controller's publication, unless a newer one is stored. A publication is not binding (rule 0).
     package mutating func publish(_ publication: Publication, by process: ControllerProcess) throws(StoreRefusal) {
         try requireCurrent(process)
         let standing = snapshot.publications[process.controller]
@@ -159,7 +159,7 @@ extension CoordinationState {
         return snapshot.term
     }
 
-    /// Ends a leadership; that of another is left alone.
+    /// Resigns the leadership; does nothing unless this process leads under this term.
     package mutating func resign(_ process: ControllerProcess, term: Term) {
         if leads(process), snapshot.term == term { endLeadership() }
     }
@@ -186,7 +186,7 @@ extension CoordinationState {
 // MARK: - Conditions
 
 extension CoordinationState {
-    /// A process that another of the same controller has replaced may do nothing more.
+    /// Rejects a process that a newer process of the same controller has replaced.
     package func requireCurrent(_ process: ControllerProcess) throws(StoreRefusal) {
         let current = processes[process.controller]
         guard current == process.process else {
@@ -214,8 +214,9 @@ extension CoordinationState {
 // The joint change of the controller set (safety contract, 3.1 rule 7): which set may follow which.
 extension CoordinationState {
     /// - A stable set becomes a joint one, while no proposal is open.
-    /// - A joint set becomes the new one alone when a majority of the outgoing one has recorded that all grants under it alone have
-    ///   ended. It may go back to the outgoing one at any time: every lease holder has a lease by the outgoing set too.
+    /// - A joint set becomes the new one alone when a majority of the outgoing one has recorded that all grants under
+    ///   it alone have expired. It may revert to the outgoing one at any time: every lease holder has a lease by the
+    ///   outgoing set too.
     ///
     /// A leader that is no longer in the set loses its leadership.
     mutating func change(to set: ControllerSetDescription) throws(StoreRefusal) {
@@ -294,7 +295,7 @@ extension ApplicationSnapshot {
 
 /// Why a write to the coordination store is refused: a condition that does not hold. Nothing was changed.
 package struct StoreRefusal: Error, Hashable, Sendable, CustomStringConvertible {
-    /// One line for people: which condition, and what is the case instead.
+    /// A one-line message: the failed condition and the actual state.
     package let message: String
 
     package init(_ message: String) { self.message = message }

@@ -1,13 +1,13 @@
 /// The control plane continues from a backup (safety contract, 3.1 rule 8).
 ///
-/// Records after the backup are lost, but not their effects: agents, fences and name servers remember numbers that the backup does
-/// not know, and refuse lower ones. So all numbers that they compare start again above ``floor``. Each application is held under a
-/// new epoch until a person has declared where it is active.
+/// Records after the backup are lost, but their effects are not: agents, fences and name servers remember numbers that
+/// the backup does not know, and reject lower ones. So every number that they compare restarts above ``floor``. Each
+/// application is held under a new epoch until an operator declares where it is active.
 package struct Restoration: Hashable, Codable, Sendable {
-    /// The persons who restored it: one, or two if the quorum was lost for good (safety contract, 3.5).
+    /// The operators who restored it: one, or two if the quorum was lost permanently (safety contract, 3.5).
     package var by: [OperatorName]
     package var reason: String
-    /// No number that was given out before the restore is higher.
+    /// An upper bound on every number issued before the restore.
     package var floor: UInt64
     /// The voting members from now on.
     package var controllers: ControllerSetDescription
@@ -28,13 +28,13 @@ package struct Restoration: Hashable, Codable, Sendable {
     /// The epoch under which every application is held: no leases are granted for it.
     package var heldEpoch: Epoch { Epoch(floor) }
 
-    /// The floor for a restore at this time: the seconds since 1970. Terms, epochs, processes, proposals and executions grow by
-    /// less than one a second, each time from a floor of its own, so that none of an earlier life reaches it.
+    /// The floor for a restore at this time: the seconds since 1970. Terms, epochs and the numbers of processes,
+    /// proposals and executions grow by less than one per second, each time from the previous floor, so no earlier
+    /// number can reach it.
     package static func floor(at time: Timestamp) -> UInt64 { UInt64(max(1, time.milliseconds / 1000)) }
 }
 
-// The state that follows from a journal, and the state from which work continues after a restore
-// (safety contract, 3.1 rule 8).
+// Rebuilding the state from a journal, and resuming after a restore (safety contract, 3.1 rule 8).
 extension CoordinationState {
     /// Applies a stored record. Its conditions held when it was written; the votes are not in the journal.
     package mutating func replay(_ record: JournalRecord) {
@@ -133,8 +133,8 @@ extension CoordinationState {
 }
 
 extension ApplicationSnapshot {
-    /// The board of an application that begins: activated, because no runbook leads to its first epoch. Where the control plane
-    /// was restored, that is not 1, and its proposals begin above the same number.
+    /// The snapshot of a new application. It starts activated, because no runbook leads to its first epoch. After a
+    /// restore of the control plane that epoch is not 1, and its proposal numbers start above the same floor.
     static func first(
         epoch: Epoch,
         region: RegionID,
@@ -149,6 +149,6 @@ extension ApplicationSnapshot {
 }
 
 extension ProposalNumber {
-    /// The number that the proposals of an application follow which began with an epoch.
+    /// The number that precedes the first proposal of an application created with this epoch.
     package static func before(_ epoch: Epoch) -> ProposalNumber { ProposalNumber(epoch.rawValue - 1) }
 }

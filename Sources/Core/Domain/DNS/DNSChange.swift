@@ -1,4 +1,4 @@
-/// One record set to be written again, together with its token.
+/// One record set to be rewritten, together with its token.
 package struct DNSChange: Hashable, Sendable {
     /// The exact present state that the change requires.
     package var expected: DNSRecordSnapshot
@@ -28,7 +28,7 @@ package struct DNSToken: Hashable, Codable, Sendable, CustomStringConvertible {
         self.region = region
     }
 
-    /// The one form there is: `v=1;app=printapp;epoch=2;region=us-west-2`.
+    /// The canonical form: `v=1;app=printapp;epoch=2;region=us-west-2`.
     package var description: String { "v=1;app=\(application);epoch=\(epoch);region=\(region)" }
 
     /// Reads the form that ``description`` writes; `nil` for anything else.
@@ -49,8 +49,8 @@ package struct DNSToken: Hashable, Codable, Sendable, CustomStringConvertible {
 
 /// Identifies the exact content of a group of DNS records, short enough to be typed.
 ///
-/// An override carries it, so that a person allows exactly what that person saw (safety contract, 3.4). It guards
-/// against change, not against forgery: the write still names the exact old values as its condition.
+/// An override carries it, so an operator approves exactly the records they saw (safety contract, 3.4). It guards
+/// against change, not against forgery: the write is still conditional on the exact old values.
 package struct DNSFingerprint: Hashable, Codable, Sendable, CustomStringConvertible {
     private let digest: UInt64
 

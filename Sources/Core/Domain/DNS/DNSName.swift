@@ -1,4 +1,4 @@
-/// A fully qualified domain name, in the one spelling that is compared: lower case (RFC 4343), without abbreviation.
+/// A fully qualified domain name in canonical form: lower case (RFC 4343), not abbreviated.
 package struct DNSName: Hashable, Sendable {
     /// From the leftmost label to the one below the root; empty for the root itself.
     package let labels: [[UInt8]]
@@ -29,7 +29,7 @@ package struct DNSName: Hashable, Sendable {
 }
 
 extension DNSName: CustomStringConvertible {
-    /// With a final dot; what is not plain is escaped as in a zone file (RFC 1035, 5.1).
+    /// With a trailing dot; special characters are escaped as in a zone file (RFC 1035, 5.1).
     package var description: String {
         labels.isEmpty ? "." : labels.map { $0.map(Self.text).joined() + "." }.joined()
     }

@@ -1,4 +1,4 @@
-/// Which record set is meant.
+/// Identifies a record set.
 package struct DNSRecordKey: Hashable, Sendable {
     package var name: String
     package var type: DNSRecordType
@@ -13,10 +13,10 @@ extension DNSRecordKey: CustomStringConvertible {
     package var description: String { "\(name) \(type.rawValue)" }
 }
 
-/// The wanted state of a record set.
+/// The desired state of a record set.
 package struct DNSWantedRecord: Hashable, Sendable {
     package var key: DNSRecordKey
-    /// As the plan writes them, in any spelling.
+    /// As written in the plan, not canonicalised.
     package var values: [String]
     package var ttl: Duration
 
@@ -28,7 +28,8 @@ package struct DNSWantedRecord: Hashable, Sendable {
 }
 
 extension DNSGroup {
-    /// The wanted records while the region is active. Values that are missing in the plan are empty, and refused later.
+    /// The desired records while the region is active. Values that are missing in the plan are empty, and refused
+    /// later.
     package func wantedRecords(whileActive region: RegionID) -> [DNSWantedRecord] {
         records.map { record in
             DNSWantedRecord(
@@ -40,17 +41,17 @@ extension DNSGroup {
     }
 }
 
-/// A record set and its token as they stand.
+/// The current state of a record set and its token.
 package struct DNSRecordSnapshot: Hashable, Sendable {
     package var key: DNSRecordKey
     /// Values in canonical form, sorted; empty if there is no such record set.
     package var values: [String]
-    /// `nil` also for an alias, which has the other name's.
+    /// Also `nil` for an alias, which inherits its target's TTL.
     package var ttl: Duration?
     /// The text of `_holdfast.NAME`; `nil` if there is none.
     package var token: String?
-    /// The record sets of which the name server chooses one by rules, such as weights: their values, with the rules in brackets. A plan
-    /// has no such rules, so that a change leaves one plain record set.
+    /// Record sets with a routing policy, such as weights: their values, with the policy in brackets. Plans have no
+    /// routing policies, so a change leaves one plain record set.
     package var routing: [String] = []
 
     package init(key: DNSRecordKey, values: [String], ttl: Duration?, token: String?) {
@@ -61,10 +62,10 @@ package struct DNSRecordSnapshot: Hashable, Sendable {
     }
 }
 
-/// What a record set of Amazon Route 53 can say instead of values: that it has the addresses of another name of AWS, such as a load
-/// balancer's.
+/// An Amazon Route 53 alias: instead of having values, the record set resolves to the addresses of another AWS name,
+/// such as a load balancer's.
 ///
-/// Wherever a record set has values, its ``description`` is the only one.
+/// Wherever values are expected, its ``description`` is the single value.
 package struct DNSAlias: Hashable, Sendable, CustomStringConvertible {
     package var name: DNSName
     /// The id of the hosted zone that AWS has for that name, such as `Z35SXDOTRQ7X7K`.
@@ -75,7 +76,7 @@ package struct DNSAlias: Hashable, Sendable, CustomStringConvertible {
         self.zone = zone
     }
 
-    /// The one form there is: `alias lb-1.example.net. Z35SXDOTRQ7X7K`.
+    /// The canonical form: `alias lb-1.example.net. Z35SXDOTRQ7X7K`.
     package var description: String { "\(Self.word) \(name) \(zone)" }
 
     /// Reads the form that ``description`` writes, with the name in any spelling; `nil` for anything else.
@@ -95,7 +96,8 @@ package struct DNSAlias: Hashable, Sendable, CustomStringConvertible {
     private static let word = "alias"
 }
 
-/// A record set at a managed name that is not in the plan, and leads customers somewhere too: it stays when the application moves.
+/// A record set at a managed name that is not in the plan but also routes traffic. It does not change when the
+/// application moves.
 package struct DNSNeighbour: Hashable, Sendable {
     package var name: String
     /// `AAAA`, or a type that no plan can have, such as `HTTPS`.
@@ -115,7 +117,7 @@ extension DNSNeighbour: CustomStringConvertible {
 }
 
 extension DNSRecordType {
-    /// The one spelling of a value of this type, so that values can be compared as texts.
+    /// The canonical form of a value of this type, so values can be compared as strings.
     ///
     /// - Returns: `nil` when the text is not a value of this type.
     package func canonical(_ value: String) -> String? {

@@ -3,7 +3,7 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     package enum Kind: String, Hashable, Codable, Sendable, CaseIterable {
         case automatic
         case manual
-        /// It tries the runbook, and gives way to everything that is wanted for real.
+        /// Exercises the runbook, and is pre-empted by any real work.
         case drill
     }
 
@@ -12,11 +12,12 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     package var scenario: ScenarioID
     package var planVersion: PlanVersion
     package var kind: Kind
-    /// Which drill of the plan it is, or is part of; `nil` for all others. A move of a drill is `manual`, because it is a real one.
+    /// Which drill of the plan it is, or is part of; otherwise `nil`. A move of a drill is `manual`, because it is a
+    /// real one.
     package var drill: DrillID?
-    /// The person who started the drill by hand, or a runbook once more, with the reason.
+    /// The operator who started the drill manually, or reran a runbook, and the reason.
     package var order: Attribution?
-    /// The epoch under which its steps act on the outside world.
+    /// The epoch under which its steps act on external systems.
     package var epoch: Epoch
     /// The region it recovers from.
     package var source: RegionID
@@ -26,7 +27,7 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
     package var runbook: [Step]
     /// The endpoints of source and target as the plan had them at the start: a plan applied later changes nothing here.
     package var endpoints: [RegionID: [String: String]]
-    /// The order for the planned move that it prepares while the application stays where it is; `nil` for all others.
+    /// The request for the planned move that it prepares while the application stays in place; otherwise `nil`.
     package var preparing: FailoverCause?
     /// The steps that were done before the source was fenced; `nil` where there are none.
     package var prepared: [PreparedStep]?
@@ -67,16 +68,16 @@ package struct ExecutionHeader: Hashable, Codable, Sendable {
 
     /// Whether it moves the application to another region.
     package var isMove: Bool { source != target && preparing == nil }
-    /// The drill whose move it makes or prepares; `nil` for all others.
+    /// The drill whose move it makes or prepares; otherwise `nil`.
     package var movingDrill: DrillID? { kind == .drill ? nil : drill }
 }
 
-/// A step of a planned move that was done before the region that the application leaves was fenced.
+/// A step of a planned move that ran before the source region was fenced.
 package struct PreparedStep: Hashable, Codable, Sendable {
-    /// How it ended, so that what needs it may go on.
+    /// How it ended; each case lets dependent steps proceed.
     package enum Ending: Hashable, Codable, Sendable {
         case succeeded(outputs: [String: String], summary: String)
-        /// The plan lets the runbook go on without it.
+        /// The plan lets the runbook continue without it.
         case failed(reason: String)
         case passedOver(reason: String)
         case skipped(by: OperatorName?, reason: String)
@@ -93,17 +94,16 @@ package struct PreparedStep: Hashable, Codable, Sendable {
     }
 }
 
-/// How one try of a step, or of its compensation, ended.
+/// How one attempt of a step, or of its compensation, ended.
 package enum StepResult: Hashable, Codable, Sendable {
     case succeeded(outputs: [String: String], summary: String)
     case failed(reason: String)
-    /// It failed, and another try cannot help: a missing value, a stale epoch, a person's no.
+    /// It failed, and a retry cannot help: a missing value, a stale epoch, a rejected approval.
     case refused(reason: String)
-    /// Something other than itself cut it short (a crash, a change of leader, a question that no longer matters), and it
-    /// did not take effect, or repeating it is safe. It does not count against the step's tries: those are for failures of
-    /// the step itself.
+    /// It was interrupted from outside (a crash, a leader change, an obsolete question), and either did not take effect
+    /// or is safe to repeat. It does not count against the step's retry budget, which is for the step's own failures.
     case interrupted(reason: String)
-    /// It may or may not have taken effect, and looking at the world did not tell.
+    /// It may or may not have taken effect, and inspection was inconclusive.
     case inDoubt(reason: String)
 
     /// How it ended, in a few words.

@@ -1,8 +1,8 @@
 /// What an operator's certificate or a token allows. Each role includes those before it.
 package enum OperatorRole: String, Hashable, Comparable, Codable, Sendable, CaseIterable {
-    /// Ask, and make dry runs of moves and scenarios.
+    /// Run queries, and dry runs of moves and scenarios.
     case look
-    /// Answer questions, and keep incidents, actions and reviews.
+    /// Answer approval questions, and manage incidents, action items and reviews.
     case answer
     case act
 

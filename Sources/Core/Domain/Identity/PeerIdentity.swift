@@ -10,7 +10,7 @@ package enum PeerIdentity: Hashable, Sendable {
         case .agent(let region, let id): "spiffe://\(cluster)/agent/\(region)/\(id)"
         case .controller(let id): "spiffe://\(cluster)/controller/\(id)"
         case .operator(let name, .act): "spiffe://\(cluster)/operator/\(name)"
-        // A controller that knows no roles refuses the longer form, and so grants no more than it says.
+        // A controller that predates roles rejects the longer form, and so never grants more than the role allows.
         case .operator(let name, let role): "spiffe://\(cluster)/operator/\(name)/\(role.rawValue)"
         }
     }
@@ -40,13 +40,13 @@ package enum PeerIdentity: Hashable, Sendable {
     }
 }
 
-/// What people have to see to about the certificate that a peer has shown.
+/// A problem with a peer's certificate that needs an operator's attention.
 package enum CertificateFault: Hashable, Sendable {
-    /// It is accepted, but not for long.
+    /// It is accepted, but expires soon.
     case endsSoon(Timestamp)
     case expired(Timestamp)
     case notValidBefore(Timestamp)
     case revoked
-    /// Another authority has issued it, so whose it is was only claimed.
+    /// It was issued by another CA, so its identity is unverified.
     case foreign
 }

@@ -7,37 +7,37 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
     case verdict(RegionID, Verdict)
     /// DNS that differs from the committed epoch.
     case dns(DNSGroupID, ApplicationID)
-    /// Records beside those of a group, which would stay when the application moves.
+    /// Unmanaged records at a group's names, which would not follow the application when it moves.
     case dnsNeighbours(DNSGroupID, ApplicationID)
-    /// An execution that failed or waits for a person.
+    /// An execution that failed or waits for an operator.
     case execution(ExecutionID, ApplicationID)
-    /// Guardians one lost grant away from their fences, however many.
+    /// Any number of lease holders that are one lost grant away from fencing.
     case leases
-    /// Guardians of an active region that are gone, however many, while others keep it healthy.
+    /// Any number of missing lease holders in an active region that others keep healthy.
     case guardians(RegionID)
-    /// A closed fence that did not hold: it was found open, or a database committed behind it.
+    /// A closed fence that did not hold: it was found open, or a database committed writes despite it.
     case fence(AgentID, ApplicationID)
-    /// Fences of the active region that close again and again, or for long, although no move calls for it.
+    /// Fences of the active region that close repeatedly, or for long, although no move requires it.
     case fenceClosings(ApplicationID)
-    /// A check that some agents cannot run, or that is down and makes no verdict.
+    /// A check that some agents cannot run, or that is down and does not lead to a verdict.
     case check(CheckID, ApplicationID)
     /// A drill that failed, or that has not succeeded for too long.
     case drill(DrillID, ApplicationID)
-    /// The loss of an active region would cost more than the plan allows.
+    /// Losing an active region would lose more data than the plan allows.
     case exposure(ApplicationID)
-    /// Failovers would not succeed, of however many applications.
+    /// Failovers of any number of applications would not succeed.
     case obstacles
-    /// An application that waits for a person to declare where it is active.
+    /// An application that waits for an operator to declare where it is active.
     case restored(ApplicationID)
-    /// Too few controllers hear enough to judge any region.
+    /// Too few controllers have enough reports to judge any region.
     case verdicts
     /// A controller that could not do what a failover may need of it.
     case controller(ControllerID)
-    /// A coordination store that is not kept small, and fills up.
+    /// A coordination store that is not being compacted and is filling up.
     case store
-    /// Agents that are missing because no controller accepts their certificates, and certificates that end soon.
+    /// Agents that are missing because no controller accepts their certificates, and certificates that expire soon.
     case certificates
-    /// What runs out on the hosts of agents.
+    /// Resource shortages on agents' hosts.
     case shortages
     /// No leader, or no store: nothing can be decided.
     case quorum
@@ -46,7 +46,7 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
         case region, verdict, dns, execution, leases, guardians, fence, check, drill, exposure, obstacles, restored,
             verdicts
         case controller, store, certificates, shortages, quorum, fenceClosings
-        /// As journals have it.
+        /// The key used in existing journals.
         case dnsNeighbours = "dnsKey"
     }
 
@@ -63,7 +63,7 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
         }
     }
 
-    /// Folds everything about one trouble into one thing at the receiver.
+    /// Lets the receiver group all notifications about one problem.
     package var deduplicationKey: String {
         switch self {
         case .region(let region, let application): "holdfast/\(application)/region/\(region)"
@@ -90,17 +90,17 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
     }
 }
 
-/// What people see who open the link in a page.
+/// The incident as shown to someone who opens the link in a page.
 package struct LinkedIncident: Hashable, Sendable {
     package var id: IncidentID
     package var title: String
     package var openedAt: Timestamp
     package var resolvedAt: Timestamp?
-    /// Who leads the work on it.
+    /// The incident commander.
     package var commander: OperatorName?
-    /// Who got the page; `nil` where several people read the channel.
+    /// Who got the page; `nil` where several operators read the channel.
     package var reader: OperatorName?
-    /// It was acknowledged by a link, and the leader has not heard of that yet.
+    /// It was acknowledged by a link, and the leader has not received that yet.
     package var isPassedOn: Bool
     package var now: Timestamp
 
@@ -138,7 +138,7 @@ package struct LinkAcknowledgement: Hashable, Codable, Sendable {
     }
 }
 
-/// Something that a person has promised, such as a repair after an incident.
+/// An action item, such as a repair after an incident.
 package struct PromisedAction: Hashable, Codable, Sendable {
     package var id: ActionID
     package var text: String
@@ -146,7 +146,7 @@ package struct PromisedAction: Hashable, Codable, Sendable {
     package var due: Timestamp
     package var application: ApplicationID?
     package var incident: IncidentID?
-    /// Who says that it is done; `nil` while it is open.
+    /// Who marked it as done; `nil` while it is open.
     package var doneBy: OperatorName?
 
     package init(
@@ -166,7 +166,7 @@ package struct PromisedAction: Hashable, Codable, Sendable {
     }
 }
 
-/// What people are reminded of until it is done.
+/// A task that operators are reminded of until it is done.
 package enum FollowUp: Hashable, Codable, Sendable {
     case action(ActionID)
     /// To review the plan of an application.

@@ -1,17 +1,17 @@
-/// Something people have to know.
+/// A notification to operators.
 package struct Notification: Hashable, Codable, Sendable {
     package enum Severity: String, Hashable, Codable, Sendable {
-        /// Wakes a person.
+        /// Pages the on-call operator.
         case page
-        /// A person works on the trouble of a page.
+        /// An operator is working on the paged problem.
         case acknowledged
-        /// Good to know.
+        /// Informational.
         case note
-        /// The trouble of a page is over.
+        /// The paged problem is resolved.
         case resolved
     }
 
-    /// The same for everything about one trouble, so that receivers fold repetitions into one.
+    /// The same for all notifications about one problem, so receivers can deduplicate.
     package var deduplicationKey: String
     package var severity: Severity
     package var application: ApplicationID?
@@ -21,12 +21,12 @@ package struct Notification: Hashable, Codable, Sendable {
     /// Reasons and figures, one a line.
     package var details: [String]
     package var at: Timestamp
-    /// Whether it is of a drill, or about one: nothing is wrong with the application.
+    /// Whether it comes from a drill or is about one: the application itself is fine.
     package var drill: Bool
-    /// Where people can acknowledge it; `nil` for all but pages, and where the controllers have no links.
+    /// The URL for acknowledging it; `nil` except for pages, and if the controllers have no links configured.
     package var link: String?
 
-    /// The beginning of titles about drills.
+    /// The prefix of titles about drills.
     package static let drillMark = "Drill: "
 
     package init(
@@ -50,7 +50,7 @@ package struct Notification: Hashable, Codable, Sendable {
     }
 }
 
-/// A person has taken on the trouble of a page.
+/// An operator's acknowledgement of a page.
 package struct Acknowledgement: Hashable, Sendable {
     package var by: OperatorName
     package var at: Timestamp
@@ -61,22 +61,22 @@ package struct Acknowledgement: Hashable, Sendable {
     }
 }
 
-/// Names a question to people.
+/// Identifies a question to operators.
 package struct QuestionID: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// A decision that waits for a person.
+/// A decision that waits for an operator.
 package struct Question: Hashable, Codable, Sendable {
     package enum Subject: Hashable, Codable, Sendable {
         /// Whether a scenario in approval mode may run, and to which region.
         case scenario(ScenarioID, target: RegionID)
         /// Whether a runbook may pass its approval step.
         case step(ExecutionID, StepID)
-        /// Whether customers may read of an incident on a channel.
+        /// Whether an incident may be announced to customers on a channel.
         case announcement(IncidentID, ChannelID)
-        /// Whether a drill may run that is due.
+        /// Whether a due drill may run.
         case drill(DrillID)
     }
 

@@ -10,17 +10,17 @@ package enum AccessEvent: Hashable, Codable, Sendable {
         reason: String
     )
     case tokenRemoved(name: TokenName, by: OperatorName, reason: String)
-    /// An order with an idempotency key was carried out, by the records of the same transaction.
-    /// - Parameter answer: what a repetition gets, as JSON.
+    /// A command with an idempotency key was carried out, by the records of the same transaction.
+    /// - Parameter answer: the response to a repeated request, as JSON.
     case orderTaken(key: IdempotencyKey, answer: String)
 }
 
-/// What tells the repetition of an order from a new one.
+/// Distinguishes a repeated command from a new one.
 package struct IdempotencyKey: Hashable, Codable, Sendable {
-    /// Each caller has keys of their own.
+    /// Keys are scoped to the caller.
     package var by: OperatorName
     package var text: String
-    /// A fingerprint of the order.
+    /// A fingerprint of the command.
     package var order: String
 
     package init(by name: OperatorName, text: String, order: String) {

@@ -2,7 +2,7 @@
 package enum ControllersEvent: Hashable, Codable, Sendable {
     case leaderElected(controller: ControllerID)
     /// A change of the set began, or has ended: in the new set, or back in the old one (safety contract, 3.1 rule 7).
-    /// `by` is `nil` where the leader completes what a person began.
+    /// `by` is `nil` where the leader completes what an operator began.
     case setChanged(ControllerSetDescription, by: OperatorName?, reason: String)
     /// The records after this one continue from a backup that ended with the record before it (rule 8).
     case restored(Restoration)

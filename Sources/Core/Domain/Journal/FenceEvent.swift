@@ -1,12 +1,12 @@
 /// What an agent has found out about one of its fences.
 package enum FenceEvent: Hashable, Codable, Sendable {
-    /// It closed in the active region, although no move called for it.
+    /// It closed in the active region, although no move required it.
     case closed(RecordedClosings)
-    /// Clients can bypass it, as the text says; `nil` when they no longer can.
+    /// Clients can bypass it, as the text describes; `nil` when they no longer can.
     case gapChanged(String?)
     case breached(FenceBreach)
 
-    /// What follows "the fence" in a sentence.
+    /// Completes a sentence that begins with "the fence".
     var summary: String {
         switch self {
         case .closed(let closings): closings.summary
@@ -22,7 +22,7 @@ package struct RecordedClosings: Hashable, Codable, Sendable {
     /// The agent's process, and how many closings it has counted in all.
     package var process: ProcessNumber
     package var count: Int
-    /// How many of them are new: more than one where no leader heard the reports between them.
+    /// How many of them are new: more than one where no leader received the reports between them.
     package var times: Int
     package var cause: UnplannedClosings.Cause
     package var at: Timestamp
@@ -45,7 +45,7 @@ package struct RecordedClosings: Hashable, Codable, Sendable {
         self.lasted = lasted
     }
 
-    /// What follows "the fence" in a sentence.
+    /// Completes a sentence that begins with "the fence".
     package var summary: String {
         let length = lasted.map { " for \(Duration.milliseconds($0.wholeMilliseconds).text)" } ?? ""
         return

@@ -2,19 +2,20 @@
 package enum IncidentEvent: Hashable, Codable, Sendable {
     /// Journal formats 1 to 3 have no `keys`.
     case opened(id: IncidentID, subject: IncidentSubject, title: String, keys: [IncidentKey]? = nil)
-    /// The trouble concerns this application too.
+    /// The incident also affects this application.
     case joined(id: IncidentID, application: ApplicationID)
-    /// For this application it is over.
+    /// The incident is over for this application.
     case left(id: IncidentID, application: ApplicationID, reason: String)
     /// An operator's note has no `keys` either.
     case noted(id: IncidentID, text: String, by: OperatorName?, keys: [IncidentKey]? = nil)
-    /// With a channel, the name is what its service or the person said; without one, an operator's certificate proves it.
+    /// With a channel, the name is as claimed by that service or by the user; without one, it is verified by an
+    /// operator's certificate.
     case acknowledged(id: IncidentID, by: OperatorName, channel: ChannelID? = nil)
-    /// Another person leads the work on it.
+    /// Another operator takes over as incident commander.
     case handedOver(id: IncidentID, to: OperatorName, by: OperatorName)
-    /// No one had acknowledged it, so that these are paged too.
+    /// Nobody acknowledged it, so these channels are paged too.
     case escalated(id: IncidentID, application: ApplicationID, to: [ChannelID])
-    /// Customers read this of it, or that it is over.
+    /// The incident, or its resolution, was announced to customers.
     case announced(id: IncidentID, application: ApplicationID, channel: ChannelID, text: String, isOver: Bool)
     case resolved(id: IncidentID, by: OperatorName?, reason: String)
 }
@@ -60,7 +61,7 @@ extension IncidentEvent {
 
 /// Records about the delivery of notifications.
 package enum NotificationEvent: Hashable, Codable, Sendable {
-    /// Earlier releases did not say the severity, nor the incident.
+    /// Earlier releases recorded neither the severity nor the incident.
     case delivered(
         deduplicationKey: String,
         channel: ChannelID,
@@ -92,7 +93,7 @@ extension NotificationEvent {
     }
 }
 
-/// Records about a question to people.
+/// Records about a question to operators.
 package enum QuestionEvent: Hashable, Codable, Sendable {
     case asked(Question)
     case answered(question: QuestionID, isApproved: Bool, by: OperatorName, reason: String)
@@ -125,13 +126,13 @@ extension QuestionEvent {
     }
 }
 
-/// Records about what people owe: what they have promised, and reviews of plans.
+/// Records about follow-ups: action items and plan reviews.
 package enum FollowUpEvent: Hashable, Codable, Sendable {
     case promised(PromisedAction, by: OperatorName)
     case done(action: ActionID, by: OperatorName, reason: String)
     case reviewed(application: ApplicationID, version: PlanVersion, by: OperatorName, reason: String)
     case reminded(FollowUp)
-    /// The databases, backups, parameters and services on the application's hosts are others than before.
+    /// The databases, backups, parameters and services on the application's hosts have changed.
     case equipped(application: ApplicationID, with: [String])
 }
 

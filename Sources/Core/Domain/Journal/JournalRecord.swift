@@ -29,8 +29,7 @@ package struct DatedEvent: Hashable, Sendable {
     package init(_ event: JournalEvent, at time: Timestamp) { (self.event, at) = (event, time) }
 }
 
-/// One thing that happened and is remembered, by what it is about. The state of a cluster is the fold of these events
-/// (handbook, 2).
+/// A journalled event, grouped by subject. The state of a cluster is the fold of these events (handbook, 2).
 package enum JournalEvent: Hashable, Sendable {
     case controllers(ControllersEvent)
     case agent(AgentEvent)
@@ -82,7 +81,7 @@ package enum JournalEvent: Hashable, Sendable {
         }
     }
 
-    /// The person behind it.
+    /// The operator who caused it.
     package var author: OperatorName? {
         switch self {
         case .controllers(let event): event.author
@@ -99,7 +98,7 @@ package enum JournalEvent: Hashable, Sendable {
         }
     }
 
-    /// The event in one line for people.
+    /// A one-line, human-readable summary.
     package var summary: String {
         switch self {
         case .controllers(let event): event.summary
@@ -120,7 +119,7 @@ package enum JournalEvent: Hashable, Sendable {
 }
 
 extension OperatorName? {
-    /// The person who did it, at the end of a clause; empty if there was none.
+    /// " by NAME", for the end of a clause; empty if there is no operator.
     package var byline: String { map { " by \($0)" } ?? "" }
 }
 
@@ -190,21 +189,22 @@ extension JournalEvent: Codable {
     }
 }
 
-/// The kinds of journal records grow with the versions of Holdfast. A reader that meets one it does not know cannot go on: such a
-/// controller could never lead again.
+/// Versions of the set of journal record kinds, which grows with releases. A reader cannot get past a kind that it does
+/// not know, so such a controller could never lead again.
 package enum JournalKinds {
-    /// Raise it with every new kind of event or subject, and tell ``JournalEvent/readable(by:)`` what earlier readers get.
+    /// Increment it with every new kind of event or subject, and define the fallback for older readers in
+    /// ``JournalEvent/readable(by:)``.
     package static let newest = 5
-    /// From these on a reader knows all pages, follow-ups and approvals.
+    /// The first version that has all pages, follow-ups and approvals.
     package static let people = 3
-    /// From these on it knows tokens and keys.
+    /// The first version that has tokens and idempotency keys.
     package static let access = 4
-    /// From these on it knows what agents find out about their fences.
+    /// The first version that has agents' fence events.
     package static let fences = 5
 }
 
 extension JournalEvent {
-    /// The event in kinds that a reader knows; `nil` stands for one that does not say which.
+    /// The event, downgraded to kinds that the reader knows; `nil` means a reader that does not report its version.
     package func readable(by kinds: Int?) -> JournalEvent {
         let kinds = kinds ?? 1
         guard kinds < JournalKinds.newest else { return self }

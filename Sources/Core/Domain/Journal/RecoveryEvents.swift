@@ -2,7 +2,7 @@
 package enum FailoverEvent: Hashable, Codable, Sendable {
     /// The first epoch of an application, made by the first apply of its plan.
     case epochCreated(application: ApplicationID, epoch: Epoch, region: RegionID)
-    /// `since` is the first bad sign; records of versions before this key have none.
+    /// `since` is when the problem was first seen; older records lack it.
     case verdictTaken(
         application: ApplicationID,
         region: RegionID,
@@ -45,7 +45,7 @@ extension FailoverEvent {
     }
 }
 
-/// A stop to everything automatic, for one application or for all, and its end.
+/// A freeze of all automation, for one application or for all, and its end.
 package enum FreezeEvent: Hashable, Codable, Sendable {
     case frozen(application: ApplicationID?, by: OperatorName, reason: String, until: Timestamp?)
     case unfrozen(application: ApplicationID?, by: OperatorName?, reason: String)
@@ -197,8 +197,8 @@ extension DNSEvent {
 
 /// Records about the possible data loss of active regions.
 package enum ExposureEvent: Hashable, Codable, Sendable {
-    /// An hour of UTC is over. An application that measures its loss and is not named was looked at all the time, kept its
-    /// objective, and was at no moment worse than before on that day: so the journal stays small.
+    /// A UTC hour has ended. To keep the journal small, an application that measures its loss is omitted if it was
+    /// monitored throughout, met its objective, and was never worse than earlier that day.
     case hourEnded(start: Timestamp, exposures: [HourlyExposure])
 }
 
@@ -214,14 +214,14 @@ extension ExposureEvent {
         }
     }
 
-    /// More than these make no line that people read.
+    /// Keeps the summary line readable.
     private static var mostTold: Int { 3 }
 }
 
 /// The data loss that a failure of one application's active region would have caused in one hour.
 package struct HourlyExposure: Hashable, Codable, Sendable {
     package var application: ApplicationID
-    /// How long it was looked at: a region that is in trouble itself is not, and neither is any while no controller runs.
+    /// How long it was monitored. This excludes time in which the region itself was unhealthy or no controller ran.
     package var watched: Duration
     /// The largest possible loss of writes, in time, rounded up to seconds; `nil` if it was never known.
     package var worst: Duration?

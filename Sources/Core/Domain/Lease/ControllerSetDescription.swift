@@ -4,8 +4,8 @@ package struct ControllerSetDescription: Hashable, Codable, Sendable {
     package var version: ControllerSetVersion
     /// Sorted, without repetition. During a change, the new set.
     package var members: [ControllerID]
-    /// The set that is being replaced, in the same order; `nil` but during a change. Then both sets have to agree, each by a
-    /// majority of its own.
+    /// The set that is being replaced, in the same order; `nil` except during a change. Then both sets have to agree,
+    /// each by a majority of its own.
     package var outgoing: [ControllerID]?
 
     package init(version: ControllerSetVersion, members: [ControllerID], outgoing: [ControllerID]? = nil) {
@@ -42,7 +42,7 @@ package struct ControllerSetDescription: Hashable, Codable, Sendable {
     /// Whether a majority is counted; during a change, one of each set.
     package func isMajority(where isCounted: (ControllerID) -> Bool) -> Bool { margin(where: isCounted) >= 0 }
 
-    /// When the first majority of the given ends has ended; `nil` if there are too few.
+    /// When the first of the sets loses its majority, given each controller's expiry; `nil` if one has no majority.
     package func end(of ends: [ControllerID: Instant]) -> Instant? {
         var end: Instant?
         for set in sets {
@@ -54,7 +54,7 @@ package struct ControllerSetDescription: Hashable, Codable, Sendable {
         return end
     }
 
-    /// The names, for people.
+    /// The names, for display.
     package var summary: String {
         let names = members.map(\.rawValue).joined(separator: ", ")
         guard let outgoing else { return names }

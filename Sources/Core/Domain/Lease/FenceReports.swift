@@ -1,25 +1,25 @@
 /// The result of renewing an open fence.
 package enum Renewal: Hashable, Sendable {
     case inTime
-    /// The earlier permission had run out, so writes were refused for a while. They are possible again.
+    /// The previous deadline had passed, so writes were refused for a while. They are allowed again.
     case afterLapse
     /// Writes may be impossible.
     case failed
 }
 
-/// The times that a fence closed in one agent process although no move called for it, with the facts of the last one.
+/// The closings of a fence, within one agent process, that no move required, with details of the last one.
 package struct UnplannedClosings: Hashable, Codable, Sendable {
     package enum Cause: String, Hashable, Codable, Sendable, CaseIterable {
         /// No majority of the controllers renewed the lease in time.
         case leaseExpired
-        /// The agent held the lease, but the fence did not take the renewal in time.
+        /// The agent held the lease, but the fence did not accept the renewal in time.
         case renewalFailed
         /// The wall clock jumped ahead, or the host was suspended.
         case clockJumped
-        /// The lease ended while no agent ran.
+        /// The lease expired while no agent ran.
         case agentDown
 
-        /// As the end of a sentence.
+        /// A clause for the end of a sentence.
         package var summary: String {
             switch self {
             case .leaseExpired: "its lease was not renewed in time"

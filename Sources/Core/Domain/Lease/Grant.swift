@@ -14,14 +14,15 @@ package struct Assignment: Hashable, Codable, Sendable {
     package var isActivated: Bool { activatedEpoch == epoch }
 }
 
-/// Permission to write for a bounded time, from one controller to one guardian process (safety contract, 3.1 rule 1).
+/// Permission to write for a bounded time, from one controller to one lease holder process (safety contract, 3.1 rule
+/// 1).
 package struct Grant: Hashable, Codable, Sendable {
     package var epoch: Epoch
-    /// How long it lasts, counted from the moment the guardian sent the report that it answers.
+    /// Its duration, counted from when the lease holder sent the report that it answers.
     package var terms: LeaseTerms
     package var controllerSet: ControllerSetDescription
-    /// The proposals up to this one are over, as far as this controller knows. A guardian fenced by a later one does not
-    /// count the grant.
+    /// The proposals up to this one are over, as far as this controller knows. A lease holder fenced by a later one
+    /// does not count the grant.
     package var proposalsOver: ProposalNumber
 
     package init(
@@ -37,7 +38,7 @@ package struct Grant: Hashable, Codable, Sendable {
     }
 }
 
-/// One process of one agent. Every process that is granted a lease is a guardian of its own (safety contract, 3.1).
+/// One process of one agent. Every process that is granted a lease is a separate lease holder (safety contract, 3.1).
 package struct AgentProcess: Hashable, Comparable, Codable, Sendable {
     package var agent: AgentID
     package var process: ProcessNumber
@@ -52,16 +53,16 @@ package struct AgentProcess: Hashable, Comparable, Codable, Sendable {
     }
 }
 
-/// The last grants that a controller leaves to guardians at a planned stop, so that its restart fences no region
-/// (safety contract, 3.1 "Availability of leases"): they are longer, and stored before they are given. Its next process
-/// counts as having granted them.
+/// The extended grants that a controller issues to lease holders at graceful shutdown, so that its restart fences no
+/// region (safety contract, 3.1 "Availability of leases"). They are stored before they are sent. The controller's next
+/// process counts as having granted them.
 package struct HandOver: Hashable, Codable, Sendable {
     /// A grant that outlasts its controller's process.
     package struct Entry: Hashable, Codable, Sendable {
         package var application: ApplicationID
         package var guardian: AgentProcess
         package var epoch: Epoch
-        /// The highest report of the guardian that this controller answers with any grant.
+        /// The highest report of the lease holder that this controller answers with any grant.
         package var report: ReportNumber
         package var terms: LeaseTerms
 
@@ -80,7 +81,7 @@ package struct HandOver: Hashable, Codable, Sendable {
         }
     }
 
-    /// By application and guardian.
+    /// Sorted by application and lease holder.
     package var entries: [Entry]
 
     package init(_ entries: [Entry] = []) {

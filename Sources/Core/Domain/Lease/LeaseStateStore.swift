@@ -2,7 +2,7 @@
 package struct HighestSeen: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var epoch: Epoch
-    /// The highest term that gave an order for it.
+    /// The highest term that sent a request for it.
     package var term: Term
 
     package init(application: ApplicationID, epoch: Epoch = 0, term: Term = 0) {
@@ -36,7 +36,7 @@ package struct InheritedLease: Hashable, Codable, Sendable {
     }
 }
 
-/// All that an agent remembers at its start.
+/// The state that an agent loads at startup.
 package struct SavedLeaseState: Hashable, Sendable {
     /// The number of this process: higher than its predecessors', and not one that was ever used.
     package var process: ProcessNumber
@@ -54,8 +54,9 @@ package struct SavedLeaseState: Hashable, Sendable {
 extension ProcessNumber {
     /// The lowest number of an agent's process that begins then.
     ///
-    /// An agent whose disk was lost, or restored from a backup, must never reuse the number of an earlier process: what
-    /// a controller knows of that process would pass for a statement of this one (safety contract, 3.1 rule 3).
+    /// An agent whose disk was lost, or restored from a backup, must never reuse the number of an earlier process: a
+    /// controller would mistake what it knows about that process for a statement by this one (safety contract, 3.1 rule
+    /// 3).
     package static func first(at time: Timestamp) -> ProcessNumber {
         ProcessNumber(UInt64(max(0, time.milliseconds / 1000)))
     }
@@ -63,7 +64,7 @@ extension ProcessNumber {
 
 /// The result of closing a closed fence again.
 package enum ClosedAgain: Hashable, Sendable {
-    /// It was as it should be, or the fence cannot tell.
+    /// It was still closed, or the fence cannot tell.
     case wasClosed
     /// Writes were possible; now they are not.
     case wasOpen

@@ -1,10 +1,10 @@
-/// The leader's written intent to move an epoch (safety contract, 3.1 rule 0).
+/// The leader's written intent to advance an epoch (safety contract, 3.1 rule 0).
 package struct Proposal: Hashable, Codable, Sendable {
     /// The condition under which controllers may vote.
     package enum Proof: String, Hashable, Codable, Sendable, CaseIterable {
-        /// By every guardian's confirmation or, failing that, by waiting until every lease has run out.
+        /// By every lease holder's confirmation or, failing that, by waiting until every lease has expired.
         case confirmationOrWait
-        /// By confirmation only: the region's agents are heard, so one that does not confirm may still write.
+        /// By confirmation only: the region's agents are reporting, so one that does not confirm may still write.
         case confirmationOnly
     }
 
@@ -16,7 +16,8 @@ package struct Proposal: Hashable, Codable, Sendable {
     package var target: RegionID
     package var cause: FailoverCause
     package var proof: Proof
-    /// When it is given up, in wall time: it must mean the same to every controller. Safety does not rest on it.
+    /// When it is abandoned, in wall-clock time because it must mean the same to every controller. Safety does not
+    /// depend on it.
     package var deadline: Timestamp
     /// The execution that did steps of the move's runbook before it was proposed; `nil` if there was none.
     package var preparation: ExecutionID?
@@ -48,16 +49,16 @@ package struct Proposal: Hashable, Codable, Sendable {
 package enum FailoverCause: Hashable, Codable, Sendable {
     /// A scenario of the plan, on a verdict by a majority of controllers.
     case scenario(ScenarioID, verdict: Verdict)
-    /// An operator's order after a failure.
+    /// An operator's failover request after a failure.
     case failover(Attribution)
     /// An operator's planned move.
     case switchover(Attribution)
     /// An operator's move back to the home region.
     case failback(Attribution)
-    /// An operator's word on where an application is active, after a restore. Nothing is moved by it (rule 8).
+    /// An operator's declaration of where an application is active, after a restore. Nothing is moved by it (rule 8).
     case declaration(Attribution)
 
-    /// The order behind it, if a person gave one.
+    /// The operator's request, if there was one.
     package var order: Attribution? {
         switch self {
         case .scenario: nil
@@ -80,11 +81,11 @@ package enum FailoverCause: Hashable, Codable, Sendable {
     }
 }
 
-/// The person who ordered it, the reason, and the risks that this person accepts.
+/// The operator who requested it, the reason, and the risks they accept.
 package struct Attribution: Hashable, Codable, Sendable {
     package var by: OperatorName
     package var reason: String
-    /// The drill that the move is part of; `nil` for all others. Nobody accepts risks for a drill.
+    /// The drill that the move is part of; otherwise `nil`. Nobody accepts risks for a drill.
     package var drill: DrillID?
     /// The largest data loss that is accepted.
     package var acceptedLoss: Duration?
@@ -106,18 +107,18 @@ package struct Attribution: Hashable, Codable, Sendable {
     }
 }
 
-/// Gates that a named person may override for one failover. A loss is overridden by the accepted amount, or, if it is unknown, by
-/// accepting any loss.
+/// Gates that a named operator may override for one failover. A loss is overridden by the accepted amount, or, if it is
+/// unknown, by accepting any loss.
 package enum GateOverride: String, Hashable, Codable, Sendable, CaseIterable {
     case targetHealth = "target-health"
     case readiness
     case unknownLoss = "unknown-loss"
-    /// The target's database was a primary itself: what the source wrote is not there. If the source's database is lost, a failover
-    /// with this override is a rollback: the old primary takes writes again.
+    /// The target's database was a primary itself: what the source wrote is not there. If the source's database is
+    /// lost, a failover with this override is a rollback: the old primary accepts writes again.
     case oldPrimary = "old-primary"
 }
 
-/// A controller's promise that all its grants for an epoch have ended (safety contract, 3.1 rule 3).
+/// A controller's promise that all its grants for an epoch have expired (safety contract, 3.1 rule 3).
 package struct Vote: Hashable, Codable, Sendable {
     package var controller: ControllerID
     package var process: ProcessNumber
@@ -143,9 +144,9 @@ package struct Vote: Hashable, Codable, Sendable {
     }
 }
 
-/// One gate that does not let a failover pass, with its figures (safety contract, 3.2).
+/// A gate's denial of a failover, with its figures (safety contract, 3.2).
 package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
-    /// The gates, in the order in which they are listed to people.
+    /// The gates, in display order.
     package enum Gate: String, Hashable, Codable, Sendable, CaseIterable {
         case restored
         case freeze
@@ -159,7 +160,7 @@ package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
         case dataLoss
         case readiness
 
-        /// As people read it: `target-health`. JSON keeps the raw value.
+        /// The display name: `target-health`. JSON keeps the raw value.
         package var name: String {
             rawValue.map { $0.isUppercase ? "-\($0.lowercased())" : String($0) }.joined()
         }
@@ -181,7 +182,7 @@ package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
 package struct LossEstimate: Hashable, Codable, Sendable {
     /// Where the standby's data come from.
     package enum Origin: String, Hashable, Codable, Sendable, CaseIterable {
-        /// Nothing follows the source: they have to be restored.
+        /// No standby replicates from the source: the data must be restored.
         case backup
     }
 
@@ -199,7 +200,7 @@ package struct LossEstimate: Hashable, Codable, Sendable {
     /// For a rollback: when the application left the old primary, which has nothing from after that.
     package var since: Timestamp?
 
-    /// Only the time is an upper bound, and the other figures say that they are none.
+    /// Only the time is an upper bound; the wording marks the other figures as lower bounds.
     package var summary: String {
         let writes = "\(loss.roundedUp.text) of writes"
         if let since { return "\(writes) (\(loss > .zero ? "all" : "none was possible") since \(since.text))" }

@@ -1,4 +1,4 @@
-/// A message of an agent to a controller. The certificate tells which agent it is.
+/// A message from an agent to a controller. The certificate identifies the agent.
 package enum AgentMessage: Hashable, Sendable {
     case hello(AgentHello)
     case report(AgentReport)
@@ -14,15 +14,15 @@ package struct AgentHello: Hashable, Sendable {
     package var version: String
     package var hooks: [HookName]
     package var fences: [FenceDescription]
-    /// Where it remembers which hooks it has run; `nil` from an agent that does not say.
+    /// The ledger in which it records hook runs; `nil` if the agent does not report one.
     package var ledger: HookLedgerID?
-    /// Why hooks would fail if they were ordered now, as the agent has found out by looking.
+    /// Why hooks would fail if run now, according to the agent's preflight checks.
     package var hookDefects: [HookName: String]
     /// How many checks it can run, for all plans together.
     package var mostChecks: Int
-    /// The databases of its host that its file defines.
+    /// The databases of its host that its agent.yaml defines.
     package var databases: [DatabaseDescription]
-    /// What runs out on its host.
+    /// The resource shortages on its host.
     package var shortages: [Shortage]
 
     package init(
@@ -47,7 +47,7 @@ package struct AgentHello: Hashable, Sendable {
         self.shortages = shortages
     }
 
-    /// An agent that has lost a controller tries again at least so often.
+    /// The longest interval between an agent's attempts to reconnect to a controller.
     package static let longestReturn = Duration.seconds(5)
 }
 
@@ -56,7 +56,7 @@ package struct FenceDescription: Hashable, Codable, Sendable {
     package var application: ApplicationID
     /// The kind of fence: `command`, `nftables` or `postgres`.
     package var kind: String
-    /// The longest time from the end of the lease until writes are impossible, on every path.
+    /// The longest time from lease expiry until writes are impossible, on every path.
     package var bound: Duration
     /// Why the fence cannot keep its bound; such an agent gets no grants. `nil` if it can.
     package var defect: String?
@@ -65,11 +65,12 @@ package struct FenceDescription: Hashable, Codable, Sendable {
     package var addresses: [String]?
     /// Whether some other hosts may connect to these ports at any time.
     package var hasStandbys: Bool?
-    /// How clients can go on writing while it is closed; `nil` where its agent knows of no way.
+    /// How clients can bypass it while it is closed; `nil` if the agent knows of no way.
     package var gap: String?
-    /// The last time that a database committed behind it, since the agent's process began.
+    /// The last time that a database committed writes despite it, since the agent's process began.
     package var breach: FenceBreach?
-    /// In how many databases of its host the agent operates a fence beside that of the ports; `nil` where it cannot.
+    /// The number of databases on its host in which the agent runs a fence in addition to the port fence; `nil` if it
+    /// cannot.
     package var tableFences: Int?
 
     package init(
@@ -104,7 +105,7 @@ package struct AgentReport: Hashable, Sendable {
     package var checks: [CheckReport]
     package var leases: [LeaseReport]
     package var host: HostReport
-    /// The assignment of checks that the agent works by, so that the controller sends a newer one.
+    /// The version of the agent's check assignment, so the controller can tell when to send a newer one.
     package var assignmentVersion: UInt64
 
     package init(
@@ -125,13 +126,13 @@ package struct AgentReport: Hashable, Sendable {
 
     /// The number of checks that one report may carry (handbook, 4.1).
     package static let mostChecks = 4096
-    /// What agents and controllers of every version take.
+    /// The number of checks that agents and controllers of every version support.
     package static let guaranteedChecks = 64
 }
 
 /// The state of the write lease of one guarded application.
 package struct LeaseReport: Hashable, Codable, Sendable {
-    /// Why a guardian that holds the lease lets no writes through, or does not know that it does.
+    /// Why a lease holder with a valid lease is blocking writes, or cannot confirm that it allows them.
     package enum Pending: String, Hashable, Codable, Sendable, CaseIterable {
         /// The fence has not confirmed that it is open.
         case fence
@@ -140,16 +141,17 @@ package struct LeaseReport: Hashable, Codable, Sendable {
     }
 
     package var application: ApplicationID
-    /// The highest epoch that the guardian has ever seen.
+    /// The highest epoch that the lease holder has ever seen.
     package var highestEpoch: Epoch
-    /// The number of the first report after its fence had ended, while it is fenced; `nil` while writes are possible.
+    /// The number of the first report after its fence had finished closing, while it is fenced; `nil` while writes are
+    /// possible.
     package var fencedSince: ReportNumber?
     /// How much of the lease was left when the report was sent; `nil` without a lease.
     package var remaining: Duration?
     /// Live grants beyond a majority. At zero, one more loss fences.
     package var margin: Int
-    /// The report that each controller's live grant answers; zero for one that the process before has left. Controllers outside
-    /// of the set are among them: they grant too, so that the set can change without a gap.
+    /// The report that each controller's live grant answers; zero for a grant inherited from the previous process.
+    /// Includes controllers outside the set: they grant too, so the set can change without a gap.
     package var held: [ControllerID: ReportNumber]
     package var pending: Pending?
     /// `nil` while there was none.
@@ -175,7 +177,8 @@ package struct LeaseReport: Hashable, Codable, Sendable {
         self.closings = closings
     }
 
-    /// Whether clients are kept out, as far as the guardian knows, and not for a promotion. It proves nothing: only ``fencedSince`` does.
+    /// Whether clients are blocked, as far as the lease holder knows, other than for a pending promotion. This is not
+    /// proof of fencing: only ``fencedSince`` is.
     package var isClosed: Bool { fencedSince != nil || pending == .fence }
 }
 
@@ -185,7 +188,7 @@ package struct HostReport: Hashable, Codable, Sendable {
     package var loopLag: Duration
     /// How far the wall clock moved against `CLOCK_BOOTTIME` since the last report, in milliseconds.
     package var clockStepMilliseconds: Int64
-    /// How often the closed fences of this process were found open, behind the agent's back; those that never were are left out.
+    /// How often this process found each closed fence opened externally; fences that never were are omitted.
     package var fencesFoundOpen: [ApplicationID: UInt64]
 
     package init(
@@ -199,7 +202,7 @@ package struct HostReport: Hashable, Codable, Sendable {
     }
 }
 
-/// A planned stop.
+/// Announces a graceful shutdown.
 package struct AgentFarewell: Hashable, Sendable {
     package var process: ProcessNumber
     /// The agent does not count as silent for this long.
@@ -211,14 +214,14 @@ package struct AgentFarewell: Hashable, Sendable {
     }
 }
 
-/// A database of an agent's host, as the agent's file defines it and the last look has found it.
+/// A database on an agent's host, as defined in agent.yaml and as last probed.
 package struct DatabaseDescription: Hashable, Codable, Sendable {
     package var name: DatabaseName
-    /// The application whose data it has; `nil` where the file does not say.
+    /// The application whose data it has; `nil` where agent.yaml does not specify it.
     package var application: ApplicationID?
-    /// Whether it takes writes, as a write has shown; `nil` where the agent cannot tell.
+    /// Whether it accepts writes, as shown by a test write; `nil` if the agent cannot tell.
     package var takesWrites: Bool?
-    /// Why it takes none.
+    /// Why it accepts no writes.
     package var reason: String?
 
     package init(
@@ -234,11 +237,11 @@ package struct DatabaseDescription: Hashable, Codable, Sendable {
     }
 }
 
-/// Something that runs out: people are to make room before it is needed.
+/// A resource that is running low: operators should add capacity before it is needed.
 package struct Shortage: Hashable, Codable, Sendable {
-    /// What runs out, always in the same words: `the disk of /var/lib/postgresql`.
+    /// The resource, as stable text: `the disk of /var/lib/postgresql`.
     package var subject: String
-    /// How much is left, in steps that change rarely, and what to do.
+    /// How much is left, in coarse steps that rarely change, and what to do.
     package var text: String
 
     package init(_ subject: String, _ text: String) {

@@ -1,4 +1,4 @@
-/// A message of a controller to an agent. The certificate tells which controller it is.
+/// A message from a controller to an agent. The certificate identifies the controller.
 package enum ControllerMessage: Hashable, Sendable {
     case ack(ReportAck)
     case assignment(CheckAssignment)
@@ -14,9 +14,9 @@ package struct ReportAck: Hashable, Sendable {
     /// How often this controller wants reports.
     package var reportEvery: Duration
     package var leases: [LeaseAnswer]
-    /// Checks of other regions need to run only every so many times: other agents of the region look in between.
+    /// Checks of other regions need to run only on every nth interval: the region's other agents probe in between.
     package var outsideTurns: Int
-    /// A controller may not keep an agent from looking at all.
+    /// An upper limit, so a controller cannot stop an agent from probing altogether.
     package static let mostOutsideTurns = 10_000
 
     package init(
@@ -37,9 +37,9 @@ package struct ReportAck: Hashable, Sendable {
 /// A controller's answer to a report, for one application.
 package struct LeaseAnswer: Hashable, Sendable {
     package var application: ApplicationID
-    /// The assignment as this controller knows it. Its epoch fences every guardian of a lower one.
+    /// The assignment as this controller knows it. Its epoch fences every lease holder of a lower one.
     package var assignment: Assignment
-    /// The open proposal to end this epoch, which asks its guardians to fence.
+    /// The open proposal to end this epoch, which asks its lease holders to fence.
     package var openProposal: ProposalNumber?
     package var grant: Grant?
     /// The hooks of promotions that the move to this epoch's region has yet to run there.
@@ -60,7 +60,7 @@ package struct LeaseAnswer: Hashable, Sendable {
     }
 }
 
-/// Why a controller, or an agent, will not do what it was sent.
+/// Why a controller or an agent rejects a message.
 package struct Refusal: Hashable, Codable, Sendable, Error {
     package enum Code: String, Hashable, Codable, Sendable, CaseIterable {
         case lineTooLong
@@ -76,7 +76,7 @@ package struct Refusal: Hashable, Codable, Sendable, Error {
     }
 
     package var code: Code
-    /// One line for people: the problem and its fix.
+    /// A one-line message: the problem and its fix.
     package var message: String
 
     package init(_ code: Code, _ message: String) {
@@ -87,7 +87,7 @@ package struct Refusal: Hashable, Codable, Sendable, Error {
 
 /// The checks that one agent has to run, parameters filled in. It replaces the one before.
 package struct CheckAssignment: Hashable, Sendable {
-    /// Grows with every change of what this agent has to run.
+    /// Incremented whenever this agent's assignment changes.
     package var version: UInt64
     package var reportEvery: Duration
     package var checks: [AssignedCheck]
@@ -103,7 +103,7 @@ package struct CheckAssignment: Hashable, Sendable {
 package struct AssignedCheck: Hashable, Sendable {
     package var application: ApplicationID
     package var check: CheckID
-    /// The region that the check looks at.
+    /// The region that the check probes.
     package var subject: RegionID
     /// The version of the plan it comes from: with another one, `hasBeenUp` starts again.
     package var planVersion: PlanVersion

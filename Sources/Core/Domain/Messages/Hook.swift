@@ -1,8 +1,8 @@
-/// Names one try of one step: the same key never runs a command twice.
+/// Identifies one attempt of one step: the same key never runs a command twice.
 package struct HookKey: Hashable, Codable, Sendable {
     package var execution: ExecutionID
     package var step: StepID
-    /// Counts the tries of the step and of its compensation together, so that no two of them share a key.
+    /// Counts the attempts of the step and of its compensation together, so that no two of them share a key.
     package var attempt: Int
 
     package init(execution: ExecutionID, step: StepID, attempt: Int) {
@@ -12,11 +12,11 @@ package struct HookKey: Hashable, Codable, Sendable {
     }
 }
 
-/// An order to an agent to run one of its own hooks. It can never make a host run anything else.
+/// A request to an agent to run one of its own hooks. It can never make a host run anything else.
 package struct HookRequest: Hashable, Sendable {
     package enum Purpose: String, Hashable, Codable, Sendable {
         case run
-        /// Only say what became of it: nothing is started but the hook's own `inspect` command.
+        /// Only report its outcome: nothing is started except the hook's own `inspect` command.
         case inspect
     }
 
@@ -26,10 +26,10 @@ package struct HookRequest: Hashable, Sendable {
     package var application: ApplicationID
     package var epoch: Epoch
     package var hook: HookName
-    /// Reach the command as environment variables `HOLDFAST_NAME`.
+    /// Passed to the command as environment variables `HOLDFAST_NAME`.
     package var parameters: [String: String]
     package var timeout: Duration
-    /// The ledger of the agent when the try began; `nil` if it did not say.
+    /// The ledger of the agent when the attempt began; `nil` if it did not report one.
     package var ledger: HookLedgerID?
 
     package init(
@@ -54,8 +54,8 @@ package struct HookRequest: Hashable, Sendable {
         self.ledger = ledger
     }
 
-    /// Whether an agent with this ledger would remember an earlier copy of the order. If its ledger was replaced since then, it cannot
-    /// tell: the order may have run although the agent does not know it, so it starts nothing.
+    /// Whether an agent with this ledger would remember an earlier copy of the request. If the ledger was replaced
+    /// since, the hook may have run without the agent knowing, so the agent starts nothing.
     package func isRemembered(in ledger: HookLedgerID) -> Bool {
         self.ledger == nil || self.ledger == ledger
     }
@@ -72,7 +72,7 @@ package struct HookOutput: Hashable, Sendable {
     }
 }
 
-/// The end of what one try of a hook printed: whole lines, without empty ones. It stays in the journal.
+/// The tail of one hook attempt's output: whole lines, without empty ones. It is kept in the journal.
 package struct PrintedEnd: Hashable, Sendable {
     package private(set) var lines: [String] = []
     private var size = 0
@@ -87,11 +87,12 @@ package struct PrintedEnd: Hashable, Sendable {
         while size > Self.mostBytes, lines.count > 1 { size -= lines.removeFirst().utf8.count + 1 }
     }
 
-    /// A screen or two, which mostly have the reason of a failure. Controllers keep it in memory for each try that there ever was.
+    /// A screen or two, which usually contains the reason for a failure. Controllers keep it in memory for every
+    /// attempt ever made.
     private static let mostBytes = 4096
 }
 
-/// The state of a hook order.
+/// The state of a hook request.
 package struct HookStatus: Hashable, Sendable {
     package enum State: Hashable, Sendable {
         /// The ledger is intact and has no entry: it was never started here.

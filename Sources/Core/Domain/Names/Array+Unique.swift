@@ -1,4 +1,4 @@
 extension Array where Element: Equatable {
-    /// Each once, in the same order.
+    /// The elements without duplicates, in their original order.
     package var unique: [Element] { enumerated().filter { firstIndex(of: $1) == $0 }.map(\.element) }
 }

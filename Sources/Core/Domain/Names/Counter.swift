@@ -1,4 +1,4 @@
-/// A number that only grows and is compared, never calculated with.
+/// A monotonic number that is only compared, never used in arithmetic.
 package protocol Counter: RawRepresentable, Hashable, Comparable, Codable, Sendable, CustomStringConvertible,
     ExpressibleByIntegerLiteral
 where RawValue == UInt64 {
@@ -15,7 +15,7 @@ extension Counter {
     package var next: Self { Self(rawValue: rawValue &+ 1) }
 }
 
-/// Number of the assignment "region R is active for this application"; the fencing token of the outside world.
+/// Number of the assignment "region R is active for this application"; the fencing token for external systems.
 package struct Epoch: Counter {
     package let rawValue: UInt64
     package init(rawValue: UInt64) { self.rawValue = rawValue }

@@ -1,4 +1,4 @@
-/// A name that people gave to something: a region, an agent, a step.
+/// A user-chosen name: of a region, an agent, a step.
 ///
 /// Two names of different kinds never mix, because each kind is its own type.
 package protocol Identifier:
@@ -46,7 +46,7 @@ extension UInt8 {
 }
 
 extension String {
-    /// What to write instead of this text, which is none of the names: the one that was probably meant, or else the names themselves.
+    /// A hint for this unknown name: the name that was probably meant, or else the list of valid names.
     package func remedy(among names: [String]) -> String {
         if let suggestion = suggestion(among: names) { return suggestion }
         if let template = wholeMatch(of: /\{\s*([^{}]+?)\s*\}/) {
@@ -66,8 +66,9 @@ extension String {
         likelyName(among: names).map { "did you mean \"\($0)\"?" }
     }
 
-    /// The name that was probably meant by this text, which is none of them; `nil` if none is similar, or several are. With another
-    /// number it is the name of something else: `us-east-2` is not `us-east-1`, and `us-west-1` is not `us-east-1` beside `us-west-2`.
+    /// The name that this unknown text probably means; `nil` if none is similar, or several are. A different number
+    /// means a different thing: `us-east-2` is not `us-east-1`, and `us-west-1` is not `us-east-1` when `us-west-2`
+    /// exists.
     package func likelyName(among names: some Sequence<String>) -> String? {
         let most = Swift.min((count + 1) / 3, 3)
         let similar = Set(names).map { (name: $0, typos: typos(in: $0)) }.filter { $0.typos <= most }
@@ -81,7 +82,7 @@ extension String {
         return digits.isEmpty || name.filter(\.isNumber).sorted() == digits
     }
 
-    /// More are no help in one line.
+    /// More would not be readable in one line.
     private static var mostNames: Int { 20 }
 
     /// `us-east-1` for `east`, and `postgres.promote` for `promote`.
@@ -92,7 +93,7 @@ extension String {
         return Set(longer).count == 1 ? longer.first : nil
     }
 
-    /// How many letters are missing, added, wrong, or swapped with the next one. Capitals count as small letters.
+    /// The case-insensitive edit distance: insertions, deletions, substitutions and adjacent transpositions.
     private func typos(in name: String) -> Int {
         let (written, meant) = (Array(lowercased()), Array(name.lowercased()))
         var last: [Int] = []

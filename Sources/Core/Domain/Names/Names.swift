@@ -28,7 +28,7 @@ package struct ControllerID: Identifier {
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// A person who operates Holdfast, as the certificate names them.
+/// An operator, as their certificate names them.
 package struct OperatorName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
@@ -39,7 +39,7 @@ package struct TokenName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 
-    /// What the journal calls its holder. No certificate can have such a name.
+    /// The name of its holder in the journal. No certificate can have such a name.
     package var holder: OperatorName { OperatorName("token/\(rawValue)") }
 }
 
@@ -73,64 +73,64 @@ package struct DNSGroupID: Identifier {
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// A command that an agent's own file defines.
+/// A command that agent.yaml defines.
 package struct HookName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// A database that an agent's own file names.
+/// A database that agent.yaml names.
 package struct DatabaseName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// Backups that an agent's own file names.
+/// Backups that agent.yaml names.
 package struct BackupName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 
-    /// The hook of the agents that have these backups: it tests whether the newest can be restored.
+    /// The agent hook that tests whether the newest of these backups can be restored.
     package var testHook: HookName { HookName("\(Self.test).\(self)") }
 
     /// Its name in the steps of a runbook.
     package static let test = "\(prefix)test"
 
-    /// How the parameters of the test are named that are queries: with their number, from 1 on.
+    /// The prefix of the test's query parameters, which are numbered from 1.
     package static let query = "query_"
 
-    /// How the names of these hooks begin, and no others.
+    /// The prefix reserved for these hooks.
     package static let prefix = "backup."
 }
 
-/// A parameter of an application that an agent's own file names, such as where its database is.
+/// A parameter of an application that agent.yaml names, such as where its database is.
 package struct ParameterName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 
-    /// The hook of the agents that have the parameter: it gives it a value.
+    /// The agent hook that sets the parameter.
     package var setHook: HookName { HookName("\(Self.set).\(self)") }
 
     /// Its name in the steps of a runbook.
     package static let set = "\(prefix)set"
 
-    /// How the names of these hooks begin, and no others.
+    /// The prefix reserved for these hooks.
     package static let prefix = "parameter."
 }
 
-/// A service of an application that an agent's own file names, such as a unit of systemd or a Lambda function.
+/// A service of an application that agent.yaml names, such as a unit of systemd or a Lambda function.
 package struct ServiceName: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// A way to tell people something, as the plan names it.
+/// A notification channel of a plan.
 package struct ChannelID: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// A person in a plan.
+/// A contact in a plan.
 package struct ContactID: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
@@ -142,13 +142,13 @@ package struct ExecutionID: Identifier {
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// A period of trouble.
+/// An incident.
 package struct IncidentID: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// Something that was promised after an incident.
+/// A post-incident action item.
 package struct ActionID: Identifier {
     package let rawValue: String
     package init(rawValue: String) { self.rawValue = rawValue }

@@ -1,5 +1,5 @@
 extension OperatorName {
-    /// A name that no certificate proves, without what would confuse a terminal; `nil` if nothing is left.
+    /// A name that no certificate verifies, stripped of control characters; `nil` if nothing is left.
     package init?(unverified text: String) {
         let letters = String(text.unicodeScalars.filter { $0.properties.generalCategory != .control })
         let name = String(letters.trimmingPrefix { $0.isWhitespace }).shortened(to: Self.longestUnverified)

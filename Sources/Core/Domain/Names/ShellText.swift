@@ -1,6 +1,6 @@
-/// Words for a shell.
+/// Shell quoting.
 package enum ShellText {
-    /// As a person would write it: in quotes only where it needs them.
+    /// Quotes the text only where necessary.
     package static func word(_ text: String) -> String {
         let isPlain = text.utf8.allSatisfy { byte in
             byte >= 0x80 || Character(UnicodeScalar(byte)).isLetter || Character(UnicodeScalar(byte)).isNumber

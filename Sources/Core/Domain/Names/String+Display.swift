@@ -4,7 +4,7 @@ extension String {
         escaping(["&": "&amp;", "<": "&lt;", ">": "&gt;"])
     }
 
-    /// The text, or its beginning. Services count in UTF-16.
+    /// The text, truncated if too long. External services count in UTF-16.
     package func shortened(to longest: Int) -> String {
         guard utf16.count > longest else { return self }
         var rest = longest - 1

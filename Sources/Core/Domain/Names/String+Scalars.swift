@@ -30,7 +30,7 @@ extension StringProtocol {
         String(String.UnicodeScalarView(unicodeScalars.prefix { !scalars.unicodeScalars.contains($0) }))
     }
 
-    /// The text after its first so many scalars.
+    /// The text without its first `count` scalars.
     package func dropFirstScalars(_ count: Int) -> String {
         String(String.UnicodeScalarView(unicodeScalars.dropFirst(count)))
     }

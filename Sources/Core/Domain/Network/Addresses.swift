@@ -11,7 +11,7 @@ package enum HostName {
         return labels.allSatisfy { isLabel(Array($0.utf8)) }
     }
 
-    /// The name in lower case and without the final dot: equal names are equal texts (RFC 4343).
+    /// The name in lower case and without the final dot: equal names are equal strings (RFC 4343).
     package static func canonical(_ name: some StringProtocol) -> String {
         let name = name.lowercased()
         return name.hasSuffix(".") ? String(name.dropLast()) : name
@@ -35,7 +35,7 @@ package enum HostName {
     private static let longestLabel = 63
 }
 
-/// An IPv4 or IPv6 address, in the one spelling that is compared.
+/// An IPv4 or IPv6 address, in canonical form.
 package enum InternetAddress: Hashable, Sendable {
     /// Four octets.
     case v4([UInt8])
@@ -129,7 +129,7 @@ extension InternetAddress: CustomStringConvertible {
 }
 
 extension StringProtocol {
-    /// Where `::` stands; the first one, so that a second is refused as an empty group.
+    /// The range of `::`; the first one, so that a second is refused as an empty group.
     fileprivate var gapOfZeros: Range<Index>? {
         var position = startIndex
         while position < endIndex {
@@ -141,7 +141,7 @@ extension StringProtocol {
     }
 }
 
-/// Where something listens, as people write it: `HOST`, `HOST:PORT`, `IPv6`, `[IPv6]` or `[IPv6]:PORT`.
+/// A listening address: `HOST`, `HOST:PORT`, `IPv6`, `[IPv6]` or `[IPv6]:PORT`.
 package struct HostAndPort: Hashable, Sendable {
     /// A name or an address; lower case, without brackets.
     package let host: String
@@ -182,13 +182,13 @@ package struct HostAndPort: Hashable, Sendable {
     }
 }
 
-/// The parts of an `http` or `https` URL that a plan's validation looks at (RFC 3986, 3).
+/// The parts of an `http` or `https` URL that plan validation inspects (RFC 3986, 3).
 package struct WebAddress: Hashable, Sendable {
     package let isEncrypted: Bool
     /// Lower case, without brackets.
     package let host: String
     package let port: UInt16
-    /// A user or a password stands before the host.
+    /// Whether a user or a password precedes the host.
     package let hasUserInfo: Bool
 
     package init?(_ text: some StringProtocol) {

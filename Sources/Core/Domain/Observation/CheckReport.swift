@@ -8,7 +8,7 @@ package struct Observation: Hashable, Codable, Sendable {
     }
 
     package var outcome: Outcome
-    /// One line for people: what was seen.
+    /// A one-line message: what was seen.
     package var summary: String
     /// How long it took.
     package var took: Duration
@@ -27,13 +27,14 @@ extension Observation {
     private static let warning = "warning"
     private static let mark = "warning: "
 
-    /// The check passes, but people should read the summary before it fails. It does not count for the verdict.
+    /// The check passes, but operators should read the summary before it starts failing. It does not count for the
+    /// verdict.
     package var isWarning: Bool { figures[Self.warning] != nil }
 
-    /// What the summary warns of. Not all of that is paged about, as ``isWarning`` is.
+    /// The warning in the summary. Unlike ``isWarning``, it does not always lead to a page.
     package var warningText: String? { summary.hasPrefix(Self.mark) ? String(summary.dropFirst(Self.mark.count)) : nil }
 
-    /// The same result with something that people should look at.
+    /// The same result, as a pass with a warning.
     package func warning(_ reason: String) -> Observation {
         var observation = self
         observation.outcome = .passed
@@ -55,16 +56,17 @@ package enum CheckStatus: String, Hashable, Codable, Sendable, CaseIterable {
 package struct CheckReport: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var check: CheckID
-    /// The region that the check looks at.
+    /// The region that the check probes.
     package var subject: RegionID
     package var status: CheckStatus
     /// The latest result.
     package var latest: Observation
-    /// How long before the report was sent the latest result was there.
+    /// The age of the latest result when the report was sent.
     package var age: Duration
-    /// How long before the report was sent the first result of the unbroken bad run was there; `nil` when the latest was good.
+    /// The age, when the report was sent, of the first of the current consecutive failures; `nil` if the latest result
+    /// was good.
     package var badFor: Duration?
-    /// Whether it has been up since the plan was applied. What never was up proves nothing by being down.
+    /// Whether it has been up since the plan was applied. A check that was never up proves nothing by being down.
     package var hasBeenUp: Bool
 
     package init(

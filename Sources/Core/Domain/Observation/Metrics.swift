@@ -1,10 +1,11 @@
-/// Figures for a monitoring system, in the text format of Prometheus (https://prometheus.io/docs/instrumenting/exposition_formats/).
+/// Metrics for a monitoring system, in the text format of Prometheus
+/// (https://prometheus.io/docs/instrumenting/exposition_formats/).
 package struct Metrics: Sendable {
     package typealias Labels = KeyValuePairs<String, String>
 
     /// In the order of their first samples.
     private var names: [String] = []
-    /// The format wants all samples of a name together, below its head.
+    /// The format requires all samples of a name together, below its header.
     private var families: [String: String] = [:]
 
     package init() {}
@@ -13,7 +14,7 @@ package struct Metrics: Sendable {
 
     package var text: String { names.compactMap { families[$0] }.joined() }
 
-    /// What is unknown is left out: it is never zero.
+    /// An unknown value is omitted, never reported as zero.
     package mutating func gauge(_ name: String, _ help: String, _ labels: Labels = [:], _ value: Double?) {
         guard let value else { return }
         add(Self.sample(name, labels, value), to: name, "gauge", help)
@@ -60,7 +61,7 @@ package struct Metrics: Sendable {
     }
 }
 
-// What agents and controllers both have.
+// Metrics common to agents and controllers.
 extension Metrics {
     package mutating func add(certificate: String, endingAt end: Timestamp?) {
         let seconds = end.map { Double($0.milliseconds / 1000) }
@@ -81,7 +82,7 @@ extension Metrics {
     }
 }
 
-/// How long something took, each time.
+/// A distribution of durations.
 package struct Histogram: Sendable {
     fileprivate let bounds: [Duration]
     /// How many took no longer than each bound.

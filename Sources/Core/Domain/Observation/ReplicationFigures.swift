@@ -1,29 +1,28 @@
-/// The figures by which a check that measures the lag of replication tells what it has found. A hook prints them as performance
-/// data.
+/// The figures that a replication-lag check reports. A hook prints them as performance data.
 package enum ReplicationFigure: String, Sendable {
     /// The largest possible lag of a standby, by its own knowledge, in seconds.
     case lag = "replication_lag_seconds"
     /// The least that a standby had not received, by its own knowledge, in bytes.
     case gap = "replication_gap_bytes"
-    /// Where the log of a server that takes writes ends: how many bytes were ever written to it.
+    /// The WAL end position of a primary: the number of bytes ever written to it.
     case end = "log_end_bytes"
-    /// 1 if that server is kept from taking writes: another one may have taken its place, whose log continues.
+    /// 1 if that server is fenced: another server may have replaced it and continued the WAL.
     case fenced = "log_fenced"
-    /// Where a server that was promoted left the timeline before its own.
+    /// The WAL position at which a promoted server forked from the previous timeline.
     case fork = "log_fork_bytes"
-    /// Up to where a standby has received the log of its source.
+    /// The position up to which a standby has received its source's WAL.
     case received = "log_received_bytes"
     /// The data loss of restoring the newest backup, in seconds. It counts if no standby has the data.
     case restorable = "backup_loss_seconds"
-    /// Which branch of history a place in the log is of; places of different ones cannot be compared.
+    /// The timeline of a WAL position; positions on different timelines cannot be compared.
     case timeline = "log_timeline"
     /// 1 if a standby gets nothing from its source.
     case stopped = "replication_stopped"
-    /// How many transactions have written to a server that takes writes, ever.
+    /// The total number of write transactions on a primary.
     case transactions = "transactions"
     /// How many of them this agent has made as a test, since it started.
     case testWrites = "test_writes"
-    /// 1 if commits on a server that takes writes wait for standbys.
+    /// 1 if commits on a primary wait for standbys.
     case synchronous = "replication_synchronous"
     /// The ``WALArchiving`` of a server, by its number.
     case archiving = "wal_archiving"
@@ -56,7 +55,7 @@ package enum WALArchiving: Int, Hashable, Sendable {
 extension Observation {
     /// The check's figure about replication, if it is a possible number.
     package func figure(_ name: ReplicationFigure) -> Double? {
-        // Beyond this a number has no fractions, and neighbouring log positions look equal.
+        // Beyond this a `Double` loses integer precision, and adjacent WAL positions compare equal.
         figures[name.rawValue].flatMap { (0...0x1p53).contains($0) ? $0 : nil }
     }
 
@@ -68,7 +67,7 @@ extension Observation {
     }
 }
 
-/// A place in a server's write-ahead log: the number of bytes before it (PostgreSQL 15, 8.20, `pg_lsn`).
+/// A WAL position (LSN): the number of bytes before it (PostgreSQL 15, 8.20, `pg_lsn`).
 package struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertible {
     package var bytes: UInt64
 
@@ -94,10 +93,10 @@ package struct LogPosition: Hashable, Comparable, Sendable, CustomStringConverti
     }
 }
 
-/// The known ends of the log of a standby's source, with their times.
+/// Timestamped samples of the WAL end position of a standby's source.
 ///
-/// The lag of a standby cannot be seen at the standby. But once it has received the log up to a known end, it has every write made
-/// before the time of that end (safety contract, 3.2, data-loss gate).
+/// A standby cannot measure its own lag. But once it has received WAL up to a sampled position, it has every write made
+/// before that sample was taken (safety contract, 3.2, data-loss gate).
 package struct SourceSamples: Hashable, Sendable {
     package struct Sample: Hashable, Sendable {
         package var end: LogPosition
@@ -108,7 +107,7 @@ package struct SourceSamples: Hashable, Sendable {
     /// Transactions up to some moment, or between two.
     package struct Counts: Hashable, Sendable {
         package var all: Int
-        /// Those of the agent that looks.
+        /// The test writes of the sampling agent.
         package var testWrites: Int
 
         package init?(_ observation: Observation) {
@@ -117,14 +116,15 @@ package struct SourceSamples: Hashable, Sendable {
         }
     }
 
-    /// Ends and moments both grow.
+    /// Ascending in both position and time.
     private var samples: [Sample] = []
     /// The timeline that the samples are of, if known.
     package private(set) var timeline: Int?
 
     package init() {}
 
-    /// The source's log ended there at that moment. Positions of another timeline cannot be compared with those of before.
+    /// Records the source's WAL end position at that moment. A new timeline discards earlier samples, which are not
+    /// comparable.
     package mutating func note(end: LogPosition, at moment: Instant, timeline: Int?, counts: Counts? = nil) {
         if let timeline, timeline != self.timeline {
             samples = []
@@ -133,14 +133,14 @@ package struct SourceSamples: Hashable, Sendable {
         if let last = samples.last, last.at >= moment || last.end > end { return }
         samples.append(Sample(end: end, at: moment, counts: counts))
         guard samples.count > Self.most else { return }
-        // With every other sample left out, the lag of a standby is never underestimated.
+        // Dropping every other sample never underestimates a standby's lag.
         samples = samples.enumerated().filter { $0.offset.isMultiple(of: 2) }.map(\.element)
     }
 
-    /// The last moment up to which a standby that has received so much has everything.
+    /// The last moment up to which a standby at this position has every write.
     package func complete(with received: LogPosition) -> Instant? { samples.last { $0.end <= received }?.at }
 
-    /// The transactions up to the newest sample that a standby lacks which has received so much; `nil` where they are not counted.
+    /// The transactions, up to the newest sample, that a standby at this position lacks; `nil` if they are not counted.
     package func counts(after received: LogPosition) -> Counts? {
         guard let before = samples.last(where: { $0.end <= received })?.counts, var counts = newest?.counts else {
             return nil

@@ -1,8 +1,8 @@
 /// A controller's judgement of a region, for one application (safety contract, 3.3).
 package enum Verdict: String, Hashable, Codable, Sendable, CaseIterable {
-    /// Its agents report and nothing speaks against it.
+    /// Its agents report and there is no evidence of a problem.
     case healthy
-    /// Critical checks fail or a guardian is fenced, but the region is not lost.
+    /// Critical checks fail or a lease holder is fenced, but the region is not lost.
     case degraded
     /// Its agents report, but clients cannot reach it from anywhere.
     case unreachable

@@ -28,7 +28,7 @@ package struct CheckDefinition: Hashable, Codable, Sendable {
     package var upAfter: Int
     /// The quantity that it measures. If a result lacks it, it is unknown, never zero.
     package var measures: Measure?
-    /// Whether it counts only where the application is active; `nil` where the plan does not say: then it counts everywhere.
+    /// Whether it counts only where the application is active; `nil` if unset, in which case it counts everywhere.
     package var isOnlyForActive: Bool?
 
     package init(

@@ -1,18 +1,18 @@
-/// Who is told what, and how.
+/// Who is notified of what, and how.
 package struct Communications: Hashable, Codable, Sendable {
     package var channels: [Channel]
-    /// How often people are told how an incident stands, until it is over; `nil` for never.
+    /// How often status updates are sent while an incident is open; `nil` for never.
     package var updates: Duration?
     /// The channels that get those updates; `nil` for all that get pages.
     package var updatesTo: [ChannelID]?
-    /// How long after a recovery its post-mortem is due; `nil` where people are not reminded.
+    /// How long after a recovery its post-mortem is due; `nil` if no reminder is sent.
     package var postMortem: Duration?
     package var contacts: [Contact]
-    /// Who of the contacts gets every page at once; `nil` where only channels do.
+    /// The on-call rotation, whose current contacts get every page at once; `nil` if only channels do.
     package var onCall: Rota?
-    /// Who is paged next while customers are without the application and no one has acknowledged that, the soonest first.
+    /// Who is paged next while an outage is unacknowledged, earliest first.
     package var escalation: [Escalation]
-    /// What customers read of a loss of service.
+    /// Customer announcements of an outage.
     package var announcements: [Announcement]
 
     package init(
@@ -31,7 +31,7 @@ package struct Communications: Hashable, Codable, Sendable {
         self.announcements = announcements
     }
 
-    /// Those that get every page and note: neither what customers read nor what belongs to one person.
+    /// The channels that get every page and note: all except customer-facing and personal ones.
     package var staffChannels: [Channel] {
         let others = Set(escalation.flatMap(\.to) + contacts.compactMap { $0.channel?.rawValue })
         return channels.filter { !isForCustomers($0) && !others.contains($0.id.rawValue) }
@@ -58,7 +58,7 @@ package struct Communications: Hashable, Codable, Sendable {
     }
 }
 
-/// One way to tell people something.
+/// A notification channel.
 package struct Channel: Hashable, Codable, Sendable {
     package var id: ChannelID
     package var uses: Use<ChannelKind>
@@ -74,7 +74,7 @@ package struct Channel: Hashable, Codable, Sendable {
     package var tellsAcknowledgements: Bool { uses.kind == .pagerDuty && with["token_file"] != nil }
 }
 
-/// Who is paged when a loss of service has not been acknowledged for some time.
+/// Who is paged when an outage has not been acknowledged for some time.
 package struct Escalation: Hashable, Codable, Sendable {
     /// Names of contacts and channels.
     package var to: [String]
@@ -87,17 +87,17 @@ package struct Escalation: Hashable, Codable, Sendable {
     }
 }
 
-/// What customers read on one channel while they are without the application, and when that is over.
+/// What is announced to customers on one channel during an outage, and when it is over.
 package struct Announcement: Hashable, Codable, Sendable {
     package var channel: ChannelID
     package var text: String
-    /// When they have it again.
+    /// The text for when service is restored.
     package var over: String
-    /// How long the loss of service must have lasted.
+    /// How long the outage must have lasted.
     package var after: Duration
-    /// Whether a person is asked before.
+    /// Whether an operator must approve it first.
     package var needsApproval: Bool
-    /// How long that person has: then it is published without an answer. `nil` for any time.
+    /// How long to wait for approval before publishing anyway; `nil` to wait indefinitely.
     package var publishAfter: Duration?
 
     package init(
@@ -130,7 +130,7 @@ package struct Announcement: Hashable, Codable, Sendable {
     }
 }
 
-// Plans in older journals lack these. The compiler picks these overloads when it makes the conformances.
+// Plans in older journals lack these. The compiler picks these overloads when it synthesises the conformances.
 extension KeyedDecodingContainer {
     func decode(_ type: [Contact].Type, forKey key: Key) throws -> [Contact] {
         try decodeIfPresent(type, forKey: key) ?? []
@@ -145,17 +145,17 @@ extension KeyedDecodingContainer {
     }
 }
 
-/// A person with a duty in the plan.
+/// A contact with a role in the plan.
 package struct Contact: Hashable, Codable, Sendable {
     package var id: ContactID
     package var name: String?
     /// Such as `DevOps Lead`.
     package var role: String?
-    /// What the person does in an incident.
+    /// The contact's responsibilities in an incident.
     package var duties: String?
     package var phone: String?
     package var email: String?
-    /// The person's own channel, where it is not e-mail.
+    /// The contact's personal channel, if it is not e-mail.
     package var channel: ChannelID?
 
     package init(
@@ -174,26 +174,26 @@ package struct Contact: Hashable, Codable, Sendable {
         self.channel = channel
     }
 
-    /// For people who want to reach this one: `Jane Smith, Incident Commander, +1-555-123-4567`.
+    /// Contact details in one line: `Jane Smith, Incident Commander, +1-555-123-4567`.
     package var card: String {
         [name ?? (role == nil ? id.rawValue : nil), role, phone ?? email].compactMap { $0 }.joined(separator: ", ")
     }
 
-    /// By which a calendar's events are compared with the name.
+    /// The words of the name, for matching calendar events.
     package var nameWords: [String] { Self.words(of: name ?? "") }
 
-    /// The words of a text in small letters, without what stands between them.
+    /// The lower-cased words of a text, without separators.
     package static func words(of text: String) -> [String] {
         text.lowercased().split { !$0.isLetter && !$0.isNumber }.map(String.init)
     }
 }
 
-/// Who is on call when: turns of equal length, or a calendar.
+/// The on-call rotation: shifts of equal length, or a calendar.
 package struct Rota: Hashable, Codable, Sendable {
     package var turns: [ContactID]
-    /// How long each turn lasts.
+    /// How long each shift lasts.
     package var every: Duration
-    /// When the first turn began, as clocks in the zone show it, such as `2026-12-21T09:00`.
+    /// When the first shift began, in the zone's local time, such as `2026-12-21T09:00`.
     package var from: String?
     /// The name of a time zone, such as `America/New_York`; `nil` for UTC.
     package var zone: String?
@@ -215,13 +215,13 @@ package struct Rota: Hashable, Codable, Sendable {
     }
 }
 
-/// A time in which the same people are on call.
+/// An on-call shift.
 package struct Turn: Hashable, Sendable {
     /// Empty while no one is.
     package var contacts: [ContactID]
-    /// When the next turn begins; `nil` if that is unknown.
+    /// When the next shift begins; `nil` if that is unknown.
     package var until: Timestamp?
-    /// Why some of them may not be meant, and the edit that makes it clear.
+    /// Why the match may be ambiguous, and the edit that resolves it.
     package var doubt: String?
 
     package init(_ contacts: [ContactID], until end: Timestamp?, doubt: String? = nil) {

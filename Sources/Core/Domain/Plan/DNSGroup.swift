@@ -13,7 +13,7 @@ package struct DNSGroup: Hashable, Codable, Sendable {
         self.records = records
     }
 
-    /// Whether the name servers follow what agents say, so that a move changes no record.
+    /// Whether DNS answers follow the agents' status, so that a move changes no record.
     package var isSteered: Bool { uses.kind == .route53 && with["steered"] == .flag(true) }
 }
 
@@ -33,7 +33,7 @@ package struct DNSRecordPlan: Hashable, Codable, Sendable {
         self.values = values
     }
 
-    /// The addresses to which it leads while that region is active, or the host names that have them.
+    /// The addresses it points to while that region is active, or the host names that have them.
     package func places(in region: RegionID) -> [String] {
         (values[region] ?? []).map { value in DNSAlias(value).map { HostName.canonical("\($0.name)") } ?? value }
     }

@@ -1,4 +1,4 @@
-/// A runbook that is tried in peace, again and again, so that it works when it is needed.
+/// A runbook that is exercised regularly in normal operation, so that it works when it is needed.
 package struct Drill: Hashable, Codable, Sendable {
     package var id: DrillID
     /// The scenario whose runbook it runs. Where that moves the application, the drill also moves it back.
@@ -11,7 +11,7 @@ package struct Drill: Hashable, Codable, Sendable {
     package var blocked: [DayRange]?
     /// How long the other region serves before the application moves back; `nil` for ``usualStay``.
     package var stay: Duration?
-    /// Whether a person is asked first; `nil` where the plan does not say: then one that moves the application asks.
+    /// Whether it needs approval; `nil` if unset, in which case a drill that moves the application does.
     package var approval: Bool?
 
     package init(
@@ -37,13 +37,13 @@ package struct Drill: Hashable, Codable, Sendable {
     /// Whether the plan says on which days or at which hours it runs.
     package var hasCalendar: Bool { window != nil || blocked != nil }
 
-    /// The next span of time in which it may begin, if it takes so long. Without a window a span lasts a day.
+    /// The next span of time in which it may begin, given its length. Without a window a span lasts a day.
     ///
     /// - Returns: `nil` if its window is too short.
     package func opening(from time: Timestamp, taking length: Duration) -> ClosedRange<Timestamp>? {
         let blocked = blocked ?? []
         var earliest = time
-        // Each blocked time is passed at most once.
+        // Each blocked range is skipped at most once.
         for _ in 0...blocked.count {
             guard let span = span(from: earliest, taking: length) else { return nil }
             let run = span.lowerBound...(span.lowerBound + length)
@@ -60,7 +60,7 @@ package struct Drill: Hashable, Codable, Sendable {
     }
 }
 
-// Plans in older journals have no drills. The compiler picks this overload when it makes the plan's conformance.
+// Plans in older journals have no drills. The compiler picks this overload when it synthesises the plan's conformance.
 extension KeyedDecodingContainer {
     func decode(_ type: [Drill].Type, forKey key: Key) throws -> [Drill] {
         try decodeIfPresent(type, forKey: key) ?? []

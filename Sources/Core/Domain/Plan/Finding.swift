@@ -1,14 +1,14 @@
-/// Something in a plan that would hurt, or that its owner should know.
+/// A lint finding: a problem in a plan, or a fact that its owner should know.
 package struct Finding: Hashable, Sendable, CustomStringConvertible {
     package enum Severity: String, Hashable, Comparable, Sendable, CaseIterable {
         /// The plan is refused.
         case error
         /// The plan can be applied, but something in it is dangerous or does not do what it seems to do.
         case warning
-        /// A fact that follows from the plan and that people should have seen.
+        /// A fact that follows from the plan and that operators should know.
         case note
 
-        /// The graver one is the lesser, so that it is listed first.
+        /// More severe compares as less, so it sorts first.
         package static func < (left: Severity, right: Severity) -> Bool { left.rank < right.rank }
 
         private var rank: Int {
@@ -52,7 +52,7 @@ package struct PlanPath: Hashable, Sendable, CustomStringConvertible {
         case name(String)
         /// An item of a list, counted from 0.
         case index(Int)
-        /// An item of a list, as people call it.
+        /// An item of a list, by its name.
         case item(String)
     }
 

@@ -1,4 +1,4 @@
-/// A value that a plan gives to a check or a step: what YAML and JSON can say.
+/// A value that a plan gives to a check or a step: any YAML or JSON value.
 package indirect enum Parameter: Hashable, Sendable {
     case text(String)
     case number(Double)

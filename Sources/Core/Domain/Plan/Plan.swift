@@ -12,7 +12,7 @@ package struct Plan: Hashable, Codable, Sendable {
     package var scenarios: [Scenario]
     package var drills: [Drill]
     package var communications: Communications
-    /// How often people review the plan; `nil` where they are not reminded.
+    /// How often the plan is due for review; `nil` if no reminder is sent.
     package var reviews: Duration?
     /// Who keeps it up to date.
     package var owner: String?
@@ -48,7 +48,7 @@ package struct Plan: Hashable, Codable, Sendable {
         self.reviews = reviews
     }
 
-    /// The region that the plan calls `active`: where the application is at home.
+    /// The region that the plan calls `active`: the application's home region.
     package var home: RegionID? { regions.first { $0.role == .active }?.id }
 
     package func region(_ id: RegionID) -> PlannedRegion? { regions.first { $0.id == id } }
@@ -84,7 +84,7 @@ package struct PlannedRegion: Hashable, Codable, Sendable {
         case active
         /// Can take over.
         case standby
-        /// Votes and watches only.
+        /// Votes and monitors only.
         case witness
     }
 
@@ -102,7 +102,7 @@ package struct PlannedRegion: Hashable, Codable, Sendable {
 
 /// How a plan keeps two regions from writing at once.
 package enum Fencing: String, Hashable, Codable, Sendable, CaseIterable {
-    /// Write leases that run out by themselves: safe without an answer from the failed region.
+    /// Write leases that expire by themselves: safe without an answer from the failed region.
     case lease
     /// Nothing fences. Allows approval mode only.
     case none
@@ -112,14 +112,14 @@ package enum Fencing: String, Hashable, Codable, Sendable, CaseIterable {
 package struct Detection: Hashable, Codable, Sendable {
     /// How often an agent reports.
     package var reportEvery: Duration
-    /// An agent not heard for this long is missing.
+    /// An agent that has not reported for this long is missing.
     package var silenceAfter: Duration
-    /// How long a bad verdict must have stood before it takes effect.
+    /// How long a bad verdict must persist before it takes effect.
     package var confirm: Duration
     /// How long a region must have been healthy again before its verdict is `healthy`.
     package var recover: Duration
     package var lease: LeaseTerms
-    /// How long a controller's last grants are before it stops by plan; `nil` for ``defaultHandOver``.
+    /// The TTL of the extended grants that a controller issues at graceful shutdown; `nil` for ``defaultHandOver``.
     package var leaseHandOver: Duration?
     /// No second automatic failover of the application within this time.
     package var coolDown: Duration
@@ -146,24 +146,25 @@ package struct Detection: Hashable, Codable, Sendable {
         self.proposalDeadline = proposalDeadline
     }
 
-    /// An upgrade of a controller, its host's restart included, takes less.
+    /// Longer than a controller upgrade, including a restart of its host.
     package static let defaultHandOver = Duration.seconds(300)
 
-    /// The terms of the last grants of a controller that stops by plan.
+    /// The terms of the grants that a controller issues at graceful shutdown.
     package var handOver: LeaseTerms {
         LeaseTerms(ttl: max(leaseHandOver ?? Self.defaultHandOver, lease.ttl), fenceTimeout: lease.fenceTimeout)
     }
 }
 
-/// The promises of a grant and the duties of a fence.
+/// The timing terms of a grant and of the fence that enforces it.
 package struct LeaseTerms: Hashable, Codable, Sendable {
-    /// A lease is promised to the fence, and to a successor of the agent's process, only for this long at a time. So a controller that has
-    /// replaced a long grant by a shorter one need not ask whether they know (``LeaseGrantor/left(_:after:at:)``).
+    /// A lease is passed on to the fence, and to the agent's next process, for at most this long at a time. So a
+    /// controller that has replaced a long grant with a shorter one need not confirm that they know
+    /// (``LeaseGrantor/left(_:after:at:)``).
     package static let longestPromise = Duration.seconds(15)
 
     /// How long a grant lasts, from the sending of the report it answers.
     package var ttl: Duration
-    /// The bound from the end of the lease to the instant writes are impossible, on every path.
+    /// The bound from lease expiry to the instant writes are impossible, on every path.
     package var fenceTimeout: Duration
 
     package init(ttl: Duration = .seconds(5), fenceTimeout: Duration = .seconds(2)) {
@@ -176,8 +177,8 @@ package struct LeaseTerms: Hashable, Codable, Sendable {
         LeaseTerms(ttl: max(ttl, other.ttl), fenceTimeout: max(fenceTimeout, other.fenceTimeout))
     }
 
-    /// How long after a grant no guardian can still write under it, measured by any clock: the guardian's clock may be
-    /// slow by `d` and this one fast by `d` (safety contract, 3.1 rule 3).
+    /// How long after a grant no lease holder can still write under it, measured by any clock: the lease holder's clock
+    /// may be slow by `d` and this one fast by `d` (safety contract, 3.1 rule 3).
     package var longestHold: Duration {
         let bound = Int(Self.clockRateErrorPerMille)
         if isPlanted(.waitsWithoutDrift) { return ttl + fenceTimeout }

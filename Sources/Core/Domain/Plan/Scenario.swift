@@ -1,9 +1,9 @@
-/// A way to fail that the plan covers: a trigger and a runbook.
+/// A failure mode that the plan covers: a trigger and a runbook.
 package struct Scenario: Hashable, Codable, Sendable {
     /// Whether the runbook starts by itself or after approval.
     package enum Mode: String, Hashable, Codable, Sendable, CaseIterable {
         case automatic
-        /// A person is asked first.
+        /// An operator is asked first.
         case approval
     }
 
@@ -13,9 +13,9 @@ package struct Scenario: Hashable, Codable, Sendable {
     /// Whether the runbook moves the application to another region, under a new epoch.
     package var movesRegion: Bool
     package var runbook: [Step]
-    /// For the plan's document; `nil` where its name has to do.
+    /// The title in the plan's document; `nil` to use the scenario's name.
     package var title: String?
-    /// What has gone wrong, as people notice it.
+    /// The symptoms, as operators see them.
     package var summary: String?
 
     package init(id: ScenarioID, when trigger: Trigger, mode: Mode, movesRegion: Bool, runbook: [Step]) {
@@ -29,11 +29,11 @@ package struct Scenario: Hashable, Codable, Sendable {
 
 /// The condition that starts a scenario: a verdict on the application's active region.
 package struct Trigger: Hashable, Codable, Sendable {
-    /// Any of these. Empty: only a person starts the scenario.
+    /// Any of these. Empty: only an operator starts the scenario.
     package var verdicts: [Verdict]
     /// For `degraded`: the checks of which at least one must be down; empty for any.
     package var checks: [CheckID]
-    /// How long the verdict must have stood beyond its own confirmation.
+    /// How long the verdict must persist beyond its own confirmation.
     package var standing: Duration?
     /// The same while every agent of the region reports, so that the application may only be restarting.
     package var restartGrace: Duration?
@@ -49,9 +49,9 @@ package struct Trigger: Hashable, Codable, Sendable {
 package struct Step: Hashable, Codable, Sendable {
     /// The effect of a failed step on the rest.
     package enum FailurePolicy: String, Hashable, Codable, Sendable, CaseIterable {
-        /// Start nothing more, and wait for a person; a drill ends as failed.
+        /// Start nothing more, and wait for an operator; a drill ends as failed.
         case stop
-        /// Go on as if it had succeeded, and say so.
+        /// Continue as if it had succeeded, and say so.
         case `continue`
         /// Undo what the finished steps know how to undo, newest first, and end.
         case compensate
@@ -69,13 +69,13 @@ package struct Step: Hashable, Codable, Sendable {
     package var compensation: Action?
     /// Names of the values that a hook gives to later steps.
     package var outputs: [String]
-    /// Whether a planned move runs it before the old region is fenced; `nil` where the plan does not say: then it does not.
+    /// Whether a planned move runs it before the old region is fenced; `nil` if unset, which means no.
     package var prepares: Bool?
-    /// The only agent that may carry it out, if each agent of a region has to; a plan never sets it.
+    /// The only agent that may run it, if it runs on every agent of a region. A plan never sets it.
     package var agent: AgentID?
-    /// What it does, for people; `nil` where its kind tells that.
+    /// A human-readable description; `nil` if its kind provides one.
     package var summary: String?
-    /// What people type instead when Holdfast is not there; `nil` where its kind tells that.
+    /// The manual procedure for when Holdfast is unavailable; `nil` if its kind provides one.
     package var byHand: String?
 
     package init(
@@ -114,9 +114,9 @@ package struct Action: Hashable, Codable, Sendable {
     }
 }
 
-/// How often a failed step is tried again, and how long it waits in between: the wait doubles up to its limit.
+/// How often a failed step is retried, and how long it waits in between: the wait doubles up to its limit.
 package struct RetryPolicy: Hashable, Codable, Sendable {
-    /// Tries in all, the first included.
+    /// Total attempts, including the first.
     package var attempts: Int
     package var backoff: Duration
     package var longestBackoff: Duration
@@ -127,7 +127,7 @@ package struct RetryPolicy: Hashable, Codable, Sendable {
         self.longestBackoff = longestBackoff
     }
 
-    /// The wait after the given number of failed tries.
+    /// The wait after the given number of failed attempts.
     package func wait(afterFailures failures: Int) -> Duration {
         let doublings = min(max(0, failures - 1), Self.mostDoublings)
         return min(longestBackoff, backoff * (1 << doublings))

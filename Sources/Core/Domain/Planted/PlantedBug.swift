@@ -1,7 +1,8 @@
-/// A clause of the safety contract that can be left out on purpose, to prove that the simulator notices.
+/// A clause of the safety contract that can be disabled on purpose, to prove that the simulator notices.
 ///
-/// Each rule has one, or a few: clauses that matter when processes, clocks and late messages come together in the wrong way. Only a
-/// build with the trait `PlantedBugs` can leave one out. `deploy/simulate.d/planted.txt` says which rule breaks then.
+/// Each rule has one, or a few: clauses that matter when processes, clocks and late messages come together in the wrong
+/// way. Only a build with the trait `PlantedBugs` can disable one. `deploy/simulate.d/planted.txt` says which rule
+/// breaks then.
 @usableFromInline
 package enum PlantedBug: String, CaseIterable, Sendable {
     // MARK: 3.1, write leases (S1)
@@ -12,25 +13,25 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case leaseFromReceipt
     /// Rule 2: grants count that answer reports sent while the fence was closing.
     case grantsCountWhileClosing
-    /// Rule 3: a vote waits as if no clock ever ran wrong.
+    /// Rule 3: a vote waits without allowing for clock drift.
     case waitsWithoutDrift
     /// Rule 3: a confirmation counts from the latest report that shows a closed fence.
     case confirmsByTheLatestReport
-    /// Rule 4: the commit does not look whether the votes stand.
+    /// Rule 4: the commit does not check that the votes are still valid.
     case commitsOnVotesItSaw
     /// Rule 5: grants continue as soon as the withdrawal is sent.
     case grantsBeforeItIsWithdrawn
-    /// Rule 5: a vote is stored that was withdrawn while it was on its way.
+    /// Rule 5: a vote is stored that was withdrawn while it was in flight.
     case lateVotesCount
     /// Rule 6: a new process counts as having granted nothing.
     case strangersAreNotWaitedFor
-    /// Rule 6: what is left to guardians at a planned stop is given to them before it is stored.
+    /// Rule 6: handover grants are sent to lease holders before they are stored.
     case handsOverBeforeItIsStored
-    /// Rule 6: the last grants of an offline controller are removed from the store before they have expired.
+    /// Rule 6: the handover grants of an offline controller are removed from the store before they have expired.
     case lastGrantsAreForgottenEarly
-    /// Rule 7: a controller records at once that its grants under the old set alone have ended.
+    /// Rule 7: a controller records at once that its grants under the old set alone have expired.
     case oldGrantsEndAtOnce
-    /// Rule 8: grants continue although a guardian knows a later epoch than the store.
+    /// Rule 8: grants continue although a lease holder knows a later epoch than the store.
     case laterEpochsAreIgnored
     /// Rule 8: after a restore the leader declares the region of the backup, without asking.
     case restoreAsksNobody
@@ -43,20 +44,20 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case isolatedIsFailed
     /// A check that has never been up counts as down.
     case neverSeenUpCounts
-    /// A verdict takes effect before it has stood for `confirm`.
+    /// A verdict takes effect before it has persisted for `confirm`.
     case verdictBeforeConfirm
     /// A region counts as healthy again as soon as it looks so, not after `recover`.
     case recoversAtOnce
-    /// Silence counts against a region although the controller hears no other region either.
+    /// Silence counts against a region although the controller receives no reports from other regions either.
     case ownSilenceCounts
-    /// A region is moved on a verdict that still stands, though its evidence has ended.
+    /// A region is moved on a verdict that is still in effect, although its evidence is gone.
     case healedRegionsAreMoved
 
     // MARK: S3, fenced actions
 
-    /// The journal takes records of a controller that does not lead any more.
+    /// The journal accepts records from a controller that does not lead any more.
     case anybodyWritesTheJournal
-    /// Agents carry out orders of an older term.
+    /// Agents carry out requests from an older term.
     case staleTermsAreObeyed
     /// Effects that no other system would refuse if late are carried out without a check of the leadership.
     case effectWindowIsIgnored
@@ -67,16 +68,16 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case effectsBeforeRecords
     /// The store confirms a record that it has lost.
     case acknowledgedRecordsAreLost
-    /// Steps that were under way at a crash are repeated without an inspection.
+    /// Steps that were in progress at a crash are repeated without an inspection.
     case interruptedStepsAreNotInspected
     /// A new leader does not continue executions.
     case executionsAreNotResumed
 
     // MARK: S5, S6 and 3.2, the gates
 
-    /// The gates are not looked at again while a proposal is open.
+    /// The gates are not re-evaluated while a proposal is open.
     case gatesAreNotSeenAgain
-    /// The cool-down is not looked at.
+    /// The cool-down is not checked.
     case coolDownIsIgnored
     /// The data loss of the move is not checked.
     case lossIsIgnored
@@ -84,39 +85,39 @@ package enum PlantedBug: String, CaseIterable, Sendable {
     case sourceHealthIsIgnored
     /// The application that has its verdict first is moved first, not the one with the highest priority.
     case placesAreNotKept
-    /// A failover takes over from a planned move while a hook of that still runs on a connected agent.
+    /// A failover takes over from a planned move while one of its hooks still runs on a connected agent.
     case takeOverWaitsForNobody
 
     // MARK: 3.4, DNS
 
-    /// A change does not name what must stand before it: an old leader's late one takes effect.
+    /// A change has no precondition, so a deposed leader's late change takes effect.
     case dnsChangesAreUnconditional
     /// A record is changed although another program's token is beside it.
     case foreignTokensAreReplaced
-    /// A change counts as done when the primary has taken it.
+    /// A change counts as done when the primary has accepted it.
     case dnsIsDoneUnasked
-    /// DNS is set right towards a region whose runbook never activated it.
+    /// DNS is repaired to point at a region whose runbook never activated it.
     case dnsIsRepairedBeforeActivation
 
     // MARK: 3.5, when nothing can be decided
 
-    /// People are not told that no decisions are possible.
+    /// Operators are not paged when no decisions are possible.
     case nobodyIsToldWithoutQuorum
 }
 
 extension PlantedBug {
     #if PlantedBugs
-        /// The one that is looked for; set once, before anything runs.
+        /// The bug under test; set once, before anything runs.
         nonisolated(unsafe) package private(set) static var sought: PlantedBug?
-        /// The one whose clause is left out: none in a control run, which has to break nothing.
+        /// The bug whose clause is disabled; `nil` in a control run, which must violate nothing.
         nonisolated(unsafe) private(set) static var planted: PlantedBug?
     #else
         package static var sought: PlantedBug? { nil }
     #endif
 
-    /// Makes ready for the hunt: the clause is left out from now on, unless it is kept for a control.
+    /// Selects this bug for testing and disables its clause, unless this is a control run.
     ///
-    /// - Returns: whether this build can.
+    /// - Returns: whether this build supports planted bugs.
     package func seek(keepingClause isControl: Bool) -> Bool {
         #if PlantedBugs
             Self.sought = self
@@ -129,10 +130,11 @@ extension PlantedBug {
 }
 
 #if PlantedBugs
-    /// Whether the clause is left out.
+    /// Whether the clause is disabled.
     package func isPlanted(_ bug: PlantedBug) -> Bool { PlantedBug.planted == bug }
 #else
-    /// Whether the clause is left out: never in this build, so that nothing of it is left in the code, nor in the program's symbols.
+    /// Whether the clause is disabled: never in this build, so no trace of it remains in the code or the program's
+    /// symbols.
     @_alwaysEmitIntoClient @inline(__always)
     package func isPlanted(_ bug: PlantedBug) -> Bool { false }
 #endif

@@ -1,11 +1,11 @@
-/// Something of a host that can run out.
+/// A host resource that can be exhausted.
 package struct HostResource: Hashable, Sendable {
-    /// What it is, always in the same words.
+    /// The resource, as stable text.
     package let subject: String
     package let percentLeft: Double
-    /// People are told below this: hours before it ends, not every day.
+    /// The alert threshold, in percent: it should fire hours before exhaustion, not every day.
     package var enough: Double
-    /// What happens otherwise, and what to do.
+    /// The consequence of exhaustion, and what to do.
     package let advice: String
 
     package init(subject: String, percentLeft: Double, enough: Double = 10, advice: String) {
@@ -16,20 +16,20 @@ package struct HostResource: Hashable, Sendable {
     }
 }
 
-/// Tells from supplies what runs out. One that is near a limit does not come and go with each look.
+/// Derives shortages from resource samples, with hysteresis so that a resource near a threshold does not flap.
 package struct ResourceTracker: Sendable {
-    /// The step that each was last below.
+    /// The threshold that each resource was last below.
     private var steps: [String: Double] = [:]
 
     package init() {}
 
-    /// - Parameter supplies: all that there are now.
-    /// - Returns: those of which too little is left.
+    /// - Parameter supplies: the current samples of all resources.
+    /// - Returns: the resources that are running low.
     package mutating func shortages(of supplies: [HostResource]) -> [Shortage] {
         var found: [String: Double] = [:]
         let shortages = supplies.compactMap { supply -> Shortage? in
             let left = supply.percentLeft
-            // Better than before is only what is clearly better.
+            // Hysteresis: only a clear improvement counts.
             let before = steps[supply.subject].flatMap { left < $0 * 1.2 ? $0 : nil }
             let reached = Self.steps.filter { $0 <= supply.enough }.first { left < $0 }
             guard let step = [before, reached].compactMap(\.self).min() else { return nil }
@@ -41,6 +41,6 @@ package struct ResourceTracker: Sendable {
         return shortages
     }
 
-    /// Few: each change is a message to all controllers.
+    /// Few thresholds, because each change is sent to all controllers.
     private static let steps = [1.0, 2, 5, 10, 20, 50]
 }

@@ -1,11 +1,11 @@
 extension Duration {
-    /// As exact as people need it: in whole minutes, and below one minute in whole seconds.
+    /// Truncated for display: to whole minutes, or to whole seconds below one minute.
     package var brief: Duration {
         let seconds = components.seconds
         return .seconds(seconds < 60 ? seconds : seconds / 60 * 60)
     }
 
-    /// In whole seconds, and not less than it is.
+    /// Rounded up to whole seconds.
     package var roundedUp: Duration {
         let seconds = Duration.seconds(components.seconds)
         return seconds < self ? seconds + .seconds(1) : seconds
@@ -17,7 +17,7 @@ extension Duration {
         return seconds * 1000 + attoseconds / 1_000_000_000_000_000
     }
 
-    /// The duration as people write it in a plan: `1h30m`, `15m`, `2s`, `250ms`.
+    /// The duration as written in a plan: `1h30m`, `15m`, `2s`, `250ms`.
     package var text: String {
         var rest = wholeMilliseconds
         guard rest > 0 else { return rest == 0 ? "0s" : "-" + (Duration.zero - self).text }
@@ -54,8 +54,9 @@ extension Duration {
     ]
 }
 
-// In JSON a duration is a text such as "2s", everywhere. The standard library would write an unreadable pair of numbers;
-// the compiler picks these overloads when it makes a `Codable` conformance in a file that imports this module.
+// In JSON a duration is a string such as "2s", everywhere. The standard library would write an unreadable pair of
+// numbers; the compiler picks these overloads when it synthesises a `Codable` conformance in a file that imports this
+// module.
 extension KeyedEncodingContainer {
     package mutating func encode(_ value: Duration, forKey key: Key) throws {
         try encode(EncodedDuration(duration: value), forKey: key)
@@ -66,7 +67,7 @@ extension KeyedEncodingContainer {
     }
 }
 
-/// A duration on its way into JSON. It becomes a text; an encoder can tell it from the texts of people by its type.
+/// A duration being encoded to JSON. It becomes a string; an encoder can distinguish it from user text by its type.
 package struct EncodedDuration: Encodable {
     package let duration: Duration
 
@@ -79,7 +80,7 @@ package struct EncodedDuration: Encodable {
 extension KeyedDecodingContainer {
     package func decode(_ type: Duration.Type, forKey key: Key) throws -> Duration {
         let text = try decode(String.self, forKey: key)
-        // Between two times of day, of which a clock that was set back lies in the middle, there may be less than nothing.
+        // The difference of two wall-clock times is negative if the clock was set back in between.
         let isNegative = text.hasPrefix("-")
         guard let duration = Duration(text: text.dropFirst(isNegative ? 1 : 0)) else {
             throw DecodingError.dataCorruptedError(forKey: key, in: self, debugDescription: "\(text) is not a duration")

@@ -12,7 +12,8 @@ package struct Instant: InstantProtocol, Codable, Sendable {
 
     package func advanced(by duration: Duration) -> Instant { Instant(sinceBoot: sinceBoot + duration) }
     package func duration(to other: Instant) -> Duration { other.sinceBoot - sinceBoot }
-    // All four: the standard ones compare several times as slowly, and every look compares some for each agent.
+    // All four operators are defined because the default ones are several times slower, and every evaluation compares
+    // instants for each agent.
     package static func < (left: Instant, right: Instant) -> Bool { left.sinceBoot < right.sinceBoot }
     package static func > (left: Instant, right: Instant) -> Bool { right.sinceBoot < left.sinceBoot }
     package static func <= (left: Instant, right: Instant) -> Bool { !(right.sinceBoot < left.sinceBoot) }
@@ -22,7 +23,7 @@ package struct Instant: InstantProtocol, Codable, Sendable {
     package static func - (left: Instant, right: Duration) -> Instant { left.advanced(by: .zero - right) }
 }
 
-/// One moment on both clocks: the one that measures and the one that people read.
+/// One moment on both clocks: monotonic and wall.
 package struct Moment: Hashable, Sendable {
     package let instant: Instant
     package let wall: Timestamp

@@ -1,6 +1,6 @@
-/// Wall-clock time for people and for the journal, in milliseconds since 1970 (UTC, no leap seconds).
+/// Wall-clock time for display and for the journal, in milliseconds since 1970 (UTC, no leap seconds).
 ///
-/// It may jump; nothing that safety rests on is measured with it.
+/// It may jump; nothing that safety depends on is measured with it.
 package struct Timestamp: Hashable, Comparable, Sendable {
     package let milliseconds: Int64
 
@@ -30,7 +30,7 @@ extension Timestamp: CustomStringConvertible {
         return "\(date)T\(time.joined(separator: ":")).\((rest % 1000).padded(to: 3))Z"
     }
 
-    /// As people read it in a sentence: `2026-11-23 08:15 UTC`.
+    /// For use in a sentence: `2026-11-23 08:15 UTC`.
     package var text: String { "\(description.prefix(16).replacing("T", with: " ")) UTC" }
 
     /// Reads the form that ``description`` writes; `nil` for anything else.
@@ -49,7 +49,7 @@ extension Timestamp: CustomStringConvertible {
     /// Milliseconds of later years would overflow.
     private static let lastYear: Int64 = 290_000_000
 
-    /// Reads what people write, such as `2026-11-23T08:15:02Z`: the milliseconds may be left out.
+    /// Parses user input, such as `2026-11-23T08:15:02Z`: the milliseconds may be left out.
     package init?(written text: String) {
         guard let time = Timestamp(text) ?? Timestamp(text.replacing("Z", with: ".000Z")) else { return nil }
         self = time

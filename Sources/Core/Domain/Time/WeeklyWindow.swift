@@ -18,7 +18,7 @@ package struct WeeklyWindow: Hashable, Sendable {
     /// More than 0 and at most a day.
     package let length: Duration
 
-    /// The first time that ends at the given moment or later, whether or not it has begun.
+    /// The first occurrence that ends at the given moment or later, whether or not it has begun.
     func next(endingAfter time: Timestamp) -> ClosedRange<Timestamp>? {
         let yesterday = time.floored(to: Self.day) + (.zero - Self.day)
         return (0...8).lazy.map { yesterday + Self.day * $0 }

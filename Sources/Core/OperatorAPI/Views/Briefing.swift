@@ -1,28 +1,29 @@
 import Domain
 
-/// All that a person needs who is woken for an application: what is wrong and since when, what Holdfast did and why, what it waits
-/// for, what each choice costs, and what to type. `holdfast status`, pages and the links in them show the same.
+/// All that a paged operator needs to know about an application: what is wrong and since when, what Holdfast did and
+/// why, what it is waiting for, what each option costs, and which command to run. `holdfast status`, pages and their
+/// links all show the same briefing.
 package struct Briefing: Hashable, Codable, Sendable {
     /// Whether customers can use the application, the worst first.
     package enum Service: String, Hashable, Codable, Sendable, CaseIterable {
         case notServed
-        /// Something speaks against it, or too little is known.
+        /// There is evidence of a problem, or too little is known.
         case unknown
         case served
     }
 
-    /// What people have to do, the most urgent first.
+    /// What operators have to do, the most urgent first.
     package enum Need: String, Hashable, Codable, Sendable, CaseIterable {
-        /// Nothing goes on until a person acts.
+        /// Progress is blocked until an operator acts.
         case action
-        /// It goes on by itself.
+        /// It proceeds automatically.
         case patience
         /// Something is to be repaired before it is needed.
         case repair
         case nothing
     }
 
-    /// Something that was done.
+    /// An action that was taken.
     package struct Deed: Hashable, Codable, Sendable {
         package var at: Timestamp
         package var text: String
@@ -30,13 +31,14 @@ package struct Briefing: Hashable, Codable, Sendable {
         package init(at time: Timestamp, _ text: String) { (at, self.text) = (time, text) }
     }
 
-    /// One side of a choice.
+    /// One option of a decision.
     package struct Choice: Hashable, Codable, Sendable {
         /// What it does, and what that costs.
         package var text: String
         /// `nil` where there is nothing to type, as for waiting.
         package var command: String?
-        /// The writes that it would lose at most, as far as its text has that figure; `nil` from controllers before this key.
+        /// The writes that it would lose at most, as far as its text has that figure; `nil` from controllers that
+        /// predate this field.
         package var loss: Duration?
 
         package init(_ text: String, command: String? = nil, loss: Duration? = nil) {
@@ -44,7 +46,7 @@ package struct Briefing: Hashable, Codable, Sendable {
         }
     }
 
-    /// One whole command.
+    /// A complete command to run next.
     package struct Next: Hashable, Codable, Sendable {
         /// Such as `to go on in us-west-2`.
         package var purpose: String
@@ -64,7 +66,7 @@ package struct Briefing: Hashable, Codable, Sendable {
     package var need: Need
     /// Its first words say whether customers can use the application.
     package var headline: String
-    /// Since when customers may be without it.
+    /// Since when it may have been unavailable to customers.
     package var since: Timestamp?
     package var wrong: [String] = []
     /// The oldest first.
@@ -77,13 +79,13 @@ package struct Briefing: Hashable, Codable, Sendable {
         (self.service, self.need, self.headline, self.next) = (service, need, headline, next)
     }
 
-    /// The lower, the sooner people should read it.
+    /// The sort order; lower is more urgent.
     package var rank: Int {
         (Service.allCases.firstIndex(of: service) ?? 0) * Need.allCases.count
             + (Need.allCases.firstIndex(of: need) ?? 0)
     }
 
-    /// All between the headline and the command; `label` is empty where a row goes on with the one before.
+    /// The rows between the headline and the command; `label` is empty where a row continues the previous one.
     package func rows(at now: Timestamp) -> [(label: String, text: String)] {
         let times = TimeText(now: now)
         let sides = choices.enumerated().map { index, choice in
@@ -99,7 +101,7 @@ package struct Briefing: Hashable, Codable, Sendable {
 }
 
 extension Briefing.Service {
-    /// The first words about some applications.
+    /// The start of the headline for these applications.
     package func words(about names: String) -> String {
         switch self {
         case .served: "Customers can use \(names)"

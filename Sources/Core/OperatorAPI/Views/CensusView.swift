@@ -19,12 +19,12 @@ package struct CensusView: Hashable, Codable, Sendable {
     package struct Check: Hashable, Codable, Sendable {
         package var application: ApplicationID
         package var check: CheckID
-        /// The region that it looks at.
+        /// The region that it probes.
         package var subject: RegionID
         package var down = 0
         /// How many agents report it.
         package var reported = 0
-        /// What the agent says that has seen it down for the longest time, and that time.
+        /// The summary from the agent that has seen it down the longest, and for how long.
         package var summary = ""
         package var badFor: Duration?
 

@@ -1,12 +1,12 @@
 import Domain
 
-/// An execution as people and programs see it: how far every step is, and what the whole waits for.
+/// An execution's progress per step, and what it is waiting for.
 package struct ExecutionView: Hashable, Codable, Sendable {
     /// The state of the whole execution.
     package enum State: String, Hashable, Codable, Sendable, CaseIterable {
-        /// Steps run, or wait for the next try.
+        /// Steps run, or wait for the next attempt.
         case running
-        /// Nothing happens until a person decides: see ``ExecutionView/waitingFor``.
+        /// Nothing happens until an operator decides: see ``ExecutionView/waitingFor``.
         case waitingForPerson
         /// The finished steps are being undone.
         case compensating
@@ -20,7 +20,7 @@ package struct ExecutionView: Hashable, Codable, Sendable {
     package var scenario: ScenarioID
     package var planVersion: PlanVersion
     package var kind: ExecutionHeader.Kind
-    /// The drill that it is, or is part of; `nil` for all others.
+    /// The drill that it is, or is part of; otherwise `nil`.
     package var drill: DrillID?
     /// Whether it only prepares a planned move, while the source stays active; `nil` if not.
     package var isPreparation: Bool?
@@ -75,23 +75,23 @@ package struct ExecutionView: Hashable, Codable, Sendable {
     }
 }
 
-/// A step of an execution as people and programs see it.
+/// The status of one step of an execution.
 package struct StepView: Hashable, Codable, Sendable {
-    /// Where a step, or its compensation, stands.
+    /// The state of a step, or of its compensation.
     package enum State: String, Hashable, Codable, Sendable, CaseIterable {
-        /// Not begun: what it needs is not done, or nothing new may start.
+        /// Not started: its dependencies are not done, or nothing new may start.
         case waiting
-        /// A try is under way.
+        /// An attempt is in progress.
         case running
-        /// A try failed; another follows after a wait.
+        /// An attempt failed; another follows after a wait.
         case betweenTries
         case succeeded
         case failed
-        /// It may or may not have taken effect: a person has to look.
+        /// It may or may not have taken effect: an operator has to check.
         case inDoubt
         /// Its condition did not hold.
         case passedOver
-        /// A person ordered to continue without it.
+        /// An operator chose to continue without it.
         case skipped
     }
 
@@ -100,18 +100,18 @@ package struct StepView: Hashable, Codable, Sendable {
     package var uses: String
     package var needs: [StepID]
     package var state: State
-    /// The number of its last try, counted from 1, those of its compensation included; 0 before the first.
+    /// The number of its last attempt, counted from 1, those of its compensation included; 0 before the first.
     package var attempt: Int
-    /// When it came into its state.
+    /// When it entered its state.
     package var since: Timestamp?
-    /// From its first try to its end, or to now.
+    /// From its first attempt to its end, or to now.
     package var took: Duration?
     /// The reason for its waiting or failure, or its result.
     package var reason: String?
     /// The question that it waits for.
     package var question: QuestionID?
     package var outputs: [String: String]
-    /// Where its compensation stands; `nil` if it has none or nothing is undone.
+    /// The state of its compensation; `nil` if it has none or nothing is undone.
     package var compensation: State?
     /// The reason for the state of the compensation.
     package var compensationReason: String?

@@ -22,7 +22,7 @@ package struct IncidentView: Hashable, Codable, Sendable {
     package var title: String
     package var openedAt: Timestamp
     package var acknowledgedBy: OperatorName?
-    /// Who leads the work on it: who has acknowledged it first, or took it over.
+    /// The incident commander: whoever acknowledged it first, or took it over.
     package var commander: OperatorName?
     package var resolvedAt: Timestamp?
     /// Oldest first; left out where incidents are listed.
@@ -51,7 +51,7 @@ package struct IncidentView: Hashable, Codable, Sendable {
     }
 }
 
-/// What people have promised, and how the reviews of the plans stand.
+/// Action items, and the status of plan reviews.
 package struct FollowUpsView: Hashable, Codable, Sendable {
     package struct Review: Hashable, Codable, Sendable {
         package var application: ApplicationID

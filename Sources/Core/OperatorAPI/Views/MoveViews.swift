@@ -8,21 +8,22 @@ package struct MoveView: Hashable, Codable, Sendable {
     package var epoch: Epoch
     package var isDryRun: Bool
     package var denials: [Denial]
-    /// The steps that run, in an order in which they may.
+    /// The steps that run, in a valid execution order.
     package var steps: [StepID]
     /// Those of them that run before the source is fenced; `nil` if none does.
     package var stepsBeforeFence: [StepID]?
     /// How far the target is behind, which is what it loses unless `waitsForLastWrite`; `nil` if no check measures it.
     package var loss: LossEstimate?
-    /// Whether the target takes over only when it has the source's last write; `nil` from a controller that does not say.
+    /// Whether the target takes over only when it has the source's last write; `nil` from a controller that does not
+    /// report it.
     package var waitsForLastWrite: Bool?
-    /// How long it may have to wait, where guardians of the source cannot be heard, for the end of what a controller that was
-    /// stopped by plan has left to them.
+    /// How long it may have to wait for the handover grants of a gracefully stopped controller to expire, if the
+    /// source's lease holders are unreachable.
     package var longestWait: Duration?
     package var proposal: ProposalNumber?
     /// The execution that runs the steps before the fence; the proposal follows when it has succeeded.
     package var preparation: ExecutionID?
-    /// What does not deny the move, but speaks against it; `nil` if nothing does.
+    /// Concerns that do not block the move; `nil` if there are none.
     package var warnings: [String]?
 
     package init(
@@ -58,12 +59,12 @@ package struct MoveView: Hashable, Codable, Sendable {
 
 /// Whether a failover of an application's active region would succeed now.
 package struct ReadinessView: Hashable, Codable, Sendable {
-    /// One thing that would stop or spoil it.
+    /// One thing that would block or impair it.
     package struct Obstacle: Hashable, Codable, Sendable {
         package var reason: String
         /// `fix` in one line; `nil` where the reason says what to do.
         package private(set) var remedy: String?
-        /// `nil` also from controllers before this key.
+        /// `nil` also from controllers that predate this field.
         package private(set) var fix: Remedy?
         /// The DNS group that has to be adopted, if that is the obstacle.
         package var unadopted: DNSGroupID?
@@ -85,12 +86,12 @@ package struct ReadinessView: Hashable, Codable, Sendable {
     package var target: RegionID?
     package var isReady: Bool
     package var obstacles: [Obstacle]
-    /// Why it cannot be told yet; `nil` if it can.
+    /// Why readiness cannot be determined yet; `nil` if it can.
     package var doubt: String?
-    /// What does not stop a failover but is worth knowing: why none begins by itself, and what would stop a planned move; `nil` from
-    /// controllers before this key.
+    /// What does not stop a failover but is worth knowing: why none begins by itself, and what would stop a planned
+    /// move; `nil` from controllers that predate this field.
     package var notes: [String]?
-    /// Since when at least something has been in the way; `nil` if nothing is, or it has only just been found.
+    /// Since when there has been at least one obstacle; `nil` if there is none, or it has only just been found.
     package var since: Timestamp?
 
     package init(
@@ -120,16 +121,16 @@ package struct DivergenceView: Hashable, Codable, Sendable {
     package var agent: AgentID
     /// The agents' name for the database; `nil` if only a hook knows it.
     package var database: String?
-    /// Where its log ends, and the one of the active region, as the databases write it.
+    /// Its WAL end position and that of the active region, in the database's notation.
     package var end: String
     package var activeEnd: String
     package var timeline: Int
     package var activeTimeline: Int
-    /// Where their histories parted; `nil` if that is no longer known.
+    /// Where their histories diverged; `nil` if that is no longer known.
     package var fork: String?
-    /// The most bytes that were written there after that, including those that agents write as a test.
+    /// An upper bound on the bytes written there after the fork, including agents' test writes.
     package var loneBytes: UInt64?
-    /// Whether no agent can remake it, as with a managed database; `nil` if one can.
+    /// Whether no agent can rebuild it, as with a managed database; `nil` if one can.
     package var isManaged: Bool?
     /// Whether the agent is silent, so that its host may be down; `nil` if it reports.
     package var isAgentSilent: Bool?
@@ -160,7 +161,7 @@ package struct DivergenceView: Hashable, Codable, Sendable {
         self.isAgentSilent = isAgentSilent
     }
 
-    /// Whether it was promoted beside the active database, and not replaced by that.
+    /// Whether it was promoted alongside the active database, rather than replaced by it.
     package var isPromoted: Bool { timeline >= activeTimeline }
 
     package var summary: String {
@@ -193,11 +194,11 @@ package struct RunView: Hashable, Codable, Sendable {
     package var scenario: ScenarioID
     package var region: RegionID
     package var steps: [StepID]
-    /// What it changes for good, and how that is undone, one line each.
+    /// What it changes permanently, and how that is undone, one line each.
     package var changes: [String]
     /// Why it may not begin.
     package var denials: [Denial]
-    /// What it would stop at, as far as agents can tell.
+    /// The problems that would stop it, as far as agents can tell.
     package var obstacles: [String]
 
     package init(

@@ -44,18 +44,18 @@ package struct ObjectivesView: Hashable, Codable, Sendable {
     }
 }
 
-/// How one application has kept its objectives.
+/// How one application has met its objectives.
 package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
-    /// A move that has ended, or a region that was repaired in place (`source` is `target`), and the time since the trouble, or the
-    /// order, that started it.
+    /// A move that has ended, or a region that was repaired in place (`source` is `target`), and the time since the
+    /// fault or request that started it.
     package struct Recovery: Hashable, Codable, Sendable {
         package var execution: ExecutionID
         package var kind: ExecutionHeader.Kind
-        /// The drill that it was part of; `nil` for all others.
+        /// The drill that it was part of; otherwise `nil`.
         package var drill: DrillID?
         package var source: RegionID
         package var target: RegionID
-        /// When the first bad sign of its source was seen, or, without one, when the move was ordered.
+        /// When the problem in its source was first seen or, without one, when the move was requested.
         package var began: Timestamp
         /// Up to the end of its runbook; in place, until the region was healthy.
         package var took: Duration
@@ -102,13 +102,13 @@ package struct ObjectivesHistoryView: Hashable, Codable, Sendable {
 /// The data loss that a failure of one application's active region would have caused on one day of UTC.
 package struct ExposureDay: Hashable, Codable, Sendable {
     package enum Hour: String, Hashable, Codable, Sendable, CaseIterable {
-        /// Within the objective whenever it was looked at.
+        /// Within the objective whenever it was monitored.
         case kept
         /// More than the plan allows, for a while at least.
         case exceeded
         /// Unknown, for a while at least.
         case unknown
-        /// Not looked at, or yet to come.
+        /// Not monitored, or in the future.
         case unwatched
     }
 
@@ -119,7 +119,7 @@ package struct ExposureDay: Hashable, Codable, Sendable {
     package var worst: Duration?
     package var exceeded: Duration
     package var unknown: Duration
-    /// How long it was looked at.
+    /// How long it was monitored.
     package var watched: Duration
 
     package init(
@@ -139,14 +139,14 @@ package struct ExposureDay: Hashable, Codable, Sendable {
     }
 }
 
-/// The duration of a recovery from the loss of a region: the expected and the longest. The time that people take is
-/// left out.
+/// The duration of a recovery from the loss of a region: the expected and the longest. Time spent waiting for operators
+/// is excluded.
 package struct RecoveryView: Hashable, Codable, Sendable {
-    /// A step on the longest way through the runbook.
+    /// A step on the runbook's critical path.
     package struct Step: Hashable, Codable, Sendable {
         package var step: StepID
         package var takes: Duration
-        /// Whether it took so long when it last succeeded; else it has never run, and this is its limit.
+        /// Whether this is the duration of its last success; otherwise it has never run, and this is its upper bound.
         package var isMeasured: Bool
 
         package init(step: StepID, takes: Duration, isMeasured: Bool) {
@@ -156,15 +156,15 @@ package struct RecoveryView: Hashable, Codable, Sendable {
         }
     }
 
-    /// All that follows, together.
+    /// The sum of detection, steps and DNS caching.
     package var expected: Duration
     /// The longest time until the loss is certain and the old side cannot write any more.
     package var detection: Duration
     /// In the order in which they run.
     package var steps: [Step]
-    /// How long resolvers may remember the old address.
+    /// How long resolvers may cache the old address.
     package var cached: Duration
-    /// An upper bound, with every try of every step.
+    /// An upper bound, with every attempt of every step.
     package var longest: Duration
     package var waitsForPeople: Bool
 

@@ -16,7 +16,7 @@ package struct PlanView: Hashable, Codable, Sendable {
 /// One version of a plan that was applied.
 package struct PlanRevision: Hashable, Codable, Sendable {
     package var version: PlanVersion
-    /// Of the journal's record that has it.
+    /// The position of its journal record.
     package var position: JournalPosition
     package var at: Timestamp
     package var by: OperatorName
@@ -53,7 +53,7 @@ package struct PlanChangeView: Hashable, Codable, Sendable {
 
 /// One drill of a plan: how the last one went, and when the next one is due.
 package struct DrillView: Hashable, Codable, Sendable {
-    /// The last run, scheduled or by order.
+    /// The last run, scheduled or manual.
     package struct Run: Hashable, Codable, Sendable {
         package var execution: ExecutionID
         package var beganAt: Timestamp
@@ -80,13 +80,13 @@ package struct DrillView: Hashable, Codable, Sendable {
     package var last: Run?
     /// When the last successful one ended; `nil` if there was none.
     package var succeededAt: Timestamp?
-    /// From when on the next one begins as soon as all is well.
+    /// The time from which the next one starts, as soon as nothing blocks it.
     package var dueAt: Timestamp
     /// None has succeeded for longer than the plan allows.
     package var isOverdue: Bool
     /// The reasons why none can begin now, one line each.
     package var obstacles: [String]
-    /// Where it has moved the application to, which it moves back from there; `nil` for all others.
+    /// The region to which it has moved the application, and from which it will move it back; otherwise `nil`.
     package var away: RegionID?
     /// The days on which it does not run; `nil` for none.
     package var blocked: [DayRange]?

@@ -28,7 +28,7 @@ package struct Remedy: Hashable, Codable, Sendable {
     /// A change that the operator makes by hand.
     package static func manual(_ explanation: String) -> Remedy { Remedy(explanation: explanation, isRepair: true) }
 
-    /// What stands before the command.
+    /// The text that precedes the command.
     package var introduction: String? { explanation ?? host.map { "on the host of \($0)" } }
 
     /// In one line.

@@ -22,7 +22,8 @@ package struct StatusView: Hashable, Codable, Sendable {
     package var openIncidents: [IncidentView]
     package var openExecutions: [ExecutionView]
     package var questions: [QuestionView]
-    /// The channels that do not take what people should know, each with the reason; `nil` from controllers before this key.
+    /// The channels to which notifications cannot be delivered, each with the reason; `nil` from controllers that
+    /// predate this field.
     package var channelTrouble: [String]?
 
     package init(
@@ -66,10 +67,10 @@ package struct ControllerView: Hashable, Codable, Sendable {
     /// Its reported place; `nil` if it has never registered.
     package var place: ControllerPlace?
     package var isLeader: Bool
-    /// How many regions it has published a verdict on, all applications together; `nil` while it publishes nothing: it hears
-    /// too little, or is not there.
+    /// How many regions it has published a verdict on, all applications together; `nil` while it publishes nothing: it
+    /// has too few reports, or is offline.
     package var verdicts: Int?
-    /// The applications for whose open proposal its vote stands.
+    /// The applications for whose open proposal its vote is valid.
     package var votes: [ApplicationID]
 
     package init(
@@ -98,20 +99,22 @@ package struct ApplicationView: Hashable, Codable, Sendable {
     package var freeze: FreezeView?
     /// Until when no automatic failover starts, after the last one.
     package var coolDownUntil: Timestamp?
-    /// Why a failover that is wanted does not happen.
+    /// Why a triggered failover is blocked.
     package var heldBy: [Denial]
     package var regions: [RegionView]
-    /// What a person should do so that the next failover succeeds, each with its command; `nil` from controllers before this key.
+    /// What an operator should do so that the next failover succeeds, each with its command; `nil` from controllers
+    /// that predate this field.
     package var toDo: [String]?
     /// `nil` before the first move, and while one is not finished.
     package var lastMove: LastMoveView?
-    /// Who is on call and how to reach them; `nil` where the plan does not say.
+    /// Who is on call and how to reach them; `nil` where the plan does not specify it.
     package var onCall: String?
-    /// Why it is not known who has acknowledged pages, one line for each channel that does not tell; `nil` where all do.
+    /// Why it is not known who has acknowledged pages, one line for each channel that does not report it; `nil` where
+    /// all do.
     package var acknowledgementsUnknown: [String]?
-    /// When the open move goes on even if the old region stays silent; `nil` where that takes no longer than usual.
+    /// When the open move proceeds even if the old region stays silent; `nil` where that takes no longer than usual.
     package var fencedBy: Timestamp?
-    /// `nil` from controllers before this key.
+    /// `nil` from controllers that predate this field.
     package var briefing: Briefing?
 
     package init(
@@ -162,9 +165,9 @@ package struct RegionView: Hashable, Codable, Sendable {
     package var suspectedIn: Duration?
     package var agentsExpected: Int
     package var agentsHeard: Int
-    /// Out of use on an operator's order; `nil` from controllers before this key.
+    /// Drained by an operator; `nil` from controllers that predate this field.
     package var agentsDrained: Int?
-    /// Guardians that may write.
+    /// Lease holders that may write.
     package var guardiansOpen: Int
     package var guardiansFenced: Int
     /// Its own checks that are down, whether they count for its verdict or not.
@@ -197,7 +200,7 @@ package struct RegionView: Hashable, Codable, Sendable {
     }
 }
 
-/// A question that waits for a person, and the command that answers it.
+/// A question that waits for an operator, and the command that answers it.
 package struct QuestionView: Hashable, Codable, Sendable {
     package var id: QuestionID
     package var application: ApplicationID
@@ -212,7 +215,7 @@ package struct QuestionView: Hashable, Codable, Sendable {
     }
 }
 
-/// A stop to everything automatic.
+/// A freeze of all automation.
 package struct FreezeView: Hashable, Codable, Sendable {
     package var by: OperatorName
     package var reason: String
@@ -229,7 +232,7 @@ package struct FreezeView: Hashable, Codable, Sendable {
 package struct LastMoveView: Hashable, Codable, Sendable {
     package var execution: ExecutionID
     package var source: RegionID
-    /// Whether a failure started it, or a person.
+    /// Whether a failure started it, or an operator.
     package var kind: ExecutionHeader.Kind
     package var outcome: ExecutionOutcome
     package var endedAt: Timestamp
@@ -249,7 +252,7 @@ package struct LastMoveView: Hashable, Codable, Sendable {
     }
 }
 
-/// A time in which nothing can be decided (safety contract, 3.5), as one controller sees it.
+/// A period in which nothing can be decided (safety contract, 3.5), as one controller sees it.
 package struct UndecidedView: Hashable, Codable, Sendable {
     package var since: Timestamp
     package var reason: String

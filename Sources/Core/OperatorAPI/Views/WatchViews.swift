@@ -48,7 +48,7 @@ package struct AgentStateView: Hashable, Codable, Sendable {
     package var leases: [LeaseReport]
     package var hooks: [HookName]
     package var checks: [CheckReport]
-    /// As the census counts it; `nil` from controllers before this key, and before a controller has started.
+    /// As the census counts it; `nil` from controllers that predate this field, and before a controller has started.
     package var state: AgentFilter.State?
 
     package init(
@@ -87,7 +87,7 @@ package struct ControllersView: Hashable, Codable, Sendable {
         case joining
         /// In the old set of a change only.
         case leaving
-        /// It runs and grants, but has no say.
+        /// It runs and grants, but has no vote.
         case outside
     }
 
@@ -96,9 +96,9 @@ package struct ControllersView: Hashable, Codable, Sendable {
         package var role: Role
         /// It publishes what it sees, so it runs and reaches the store.
         package var isThere: Bool
-        /// The applications for whose open proposals its vote stands.
+        /// The applications for whose open proposals its vote is valid.
         package var votes: [ApplicationID]
-        /// Whether it has recorded that all its grants under the old set alone have ended; `nil` if it need not.
+        /// Whether it has recorded that all its grants under the old set alone have expired; `nil` if it need not.
         package var hasEndedOldGrants: Bool?
 
         package init(id: ControllerID, role: Role, isThere: Bool, votes: [ApplicationID], hasEndedOldGrants: Bool?) {
@@ -115,7 +115,7 @@ package struct ControllersView: Hashable, Codable, Sendable {
         package var id: String
         package var name: String
         package var url: String
-        /// `nil` if it cannot be told.
+        /// `nil` if it cannot be determined.
         package var region: RegionID?
         package var state: StoreMember.State
         /// The online controllers that cannot use it although it works.
@@ -150,7 +150,7 @@ package struct ControllersView: Hashable, Codable, Sendable {
     package var position: JournalPosition
     package var setVersion: ControllerSetVersion
     package var controllers: [Entry]
-    /// `nil` without etcd, and from controllers before this key.
+    /// `nil` without etcd, and from controllers that predate this field.
     package var storeMembers: [StoreMemberEntry]?
 
     package init(

@@ -2,7 +2,7 @@ import Domain
 import OperatorAPI
 
 extension Execution {
-    /// The execution for people and programs, as of now.
+    /// The operator-facing view of the execution, as of now.
     package func view(at now: Moment) -> ExecutionView {
         ExecutionView(
             header: state.header,
@@ -17,7 +17,7 @@ extension Execution {
         )
     }
 
-    /// A step that waits for a person's decision.
+    /// A step that waits for an operator's decision.
     package struct Halt: Hashable, Sendable {
         package let step: Step
         package let reason: String
@@ -26,7 +26,7 @@ extension Execution {
         package let mayTryAgain: Bool
     }
 
-    /// The first of them.
+    /// The first step that waits for an operator.
     package var halt: Halt? {
         guard ending == nil, let progress = state.steps.first(where: needsPerson) else { return nil }
         return Halt(
@@ -50,12 +50,13 @@ extension Execution {
         }
     }
 
-    /// Whether something happens without a person. An approval is a wait for a person even while it has a time-out.
+    /// Whether it progresses without an operator. An approval counts as waiting for an operator even if it has a
+    /// timeout.
     private var isMoving: Bool {
         !state.upcoming.isEmpty || state.steps.contains { $0.isRunning && $0.openQuestion == nil }
     }
 
-    /// One line for each step that is waited for, or that needs a person.
+    /// One line for each step that is waited for, or that needs an operator.
     private func waitingFor(at now: Moment) -> [String] {
         guard ending == nil else { return [] }
         guard isLive || !isMoving else { return ["a controller to go on with it"] }

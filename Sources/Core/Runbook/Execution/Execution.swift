@@ -1,25 +1,25 @@
 import Domain
 
-/// The execution of a runbook, as a machine without clock, network or chance.
+/// The execution of a runbook, as a state machine without clock, network or randomness.
 ///
-/// Its durable half, ``state``, is the fold of its records; replaying them after a crash, and then telling it `.resumed`,
-/// goes on where the last leader stopped. The other half is what only a living process can know: which answers it awaits,
-/// until when. A leader that loses its leadership drops the machine.
+/// Its durable half, ``state``, is the fold of its records: replaying them after a crash and then sending `.resumed`
+/// continues where the last leader stopped. The volatile half is known only to the running process: which responses it
+/// awaits, and until when. A leader that loses its leadership discards the machine.
 package struct Execution: Hashable, Sendable {
     package internal(set) var state: ExecutionState
-    /// The tries under way, by step: a step and its compensation never run at the same time.
+    /// The attempts in progress, by step: a step and its compensation never run at the same time.
     var watches: [StepID: Watch] = [:]
-    /// When a step between tries is tried again.
+    /// When each step in backoff is retried.
     var nextTries: [StepID: Instant] = [:]
     /// What was last asked for as ``Effect/wakeAt(_:)``.
     var wakesAt: Instant?
-    /// Whether it was told ``Event/resumed``, so that ``watches`` holds every try under way.
+    /// Whether it has received ``Event/resumed``, so that ``watches`` holds every attempt in progress.
     var isLive = false
-    /// Who runs hooks, in the order in which they are asked.
+    /// The agents that run hooks, in order of preference.
     package var hookAgents: [HookAgent] = []
     /// Why customers' writes fail in the target of a move; `nil` where nothing is known to refuse them.
     package var refusedWrites: String?
-    /// When a move has failed whose steps are all done, if writes are still refused.
+    /// The deadline at which a move whose steps are all done fails if writes are still refused.
     var writesAwaitedUntil: Instant?
 
     /// An execution of which nothing but its header is known.
@@ -41,7 +41,7 @@ package struct Execution: Hashable, Sendable {
         return (pass.execution, pass.outcome)
     }
 
-    /// Takes over a committed record, while its state is rebuilt from the journal. Records that ``handle(_:at:)`` returned
+    /// Applies a committed record, while its state is rebuilt from the journal. Records that ``handle(_:at:)`` returned
     /// are already part of it.
     package mutating func apply(_ event: JournalEvent, at time: Timestamp) { state.apply(event, at: time) }
 
@@ -69,8 +69,8 @@ package struct Execution: Hashable, Sendable {
 
 extension Execution {
     package enum Event: Hashable, Sendable {
-        /// This process goes on with an execution of which it knows only the records: it was just started, the leader
-        /// crashed, or another controller took over. Every step under way is inspected first (rule S4).
+        /// This process continues an execution from its records alone: it was just started, the leader crashed, or
+        /// another controller took over. Every step in progress is inspected first (rule S4).
         case resumed
         /// The instant asked for by ``Effect/wakeAt(_:)`` has come. Coming early, late or twice does no harm.
         case woke
@@ -78,34 +78,34 @@ extension Execution {
         case ended(HookKey, TryResult)
         /// The answer to ``Effect/inspect(_:)``.
         case inspected(HookKey, Inspection)
-        /// A person answered a question of ``Effect/ask(_:)``.
+        /// An operator answered a question of ``Effect/ask(_:)``.
         case answered(QuestionID, isApproved: Bool, by: OperatorName, reason: String)
-        /// A person, or `nil` for a verdict that pre-empts it, wants it to stop.
+        /// An abort request from an operator, or from a pre-empting verdict if `nil`.
         case abortRequested(by: OperatorName?, reason: String)
-        /// A person retries a step that failed or is in doubt.
+        /// An operator retries a step that failed or is in doubt.
         case retryRequested(StepID, by: OperatorName, reason: String)
-        /// A person skips a step, which then counts as done.
+        /// An operator skips a step, which then counts as done.
         case skipRequested(StepID, by: OperatorName, reason: String)
-        /// The application's epoch moved on to this one, so that nothing of this execution has force any more.
+        /// The application's epoch has advanced to this one, so this execution can no longer take effect.
         case superseded(by: Epoch)
-        /// The gates were looked at again when a move was prepared: it goes on, or this denies it.
+        /// The gates were re-evaluated after a move was prepared: it proceeds, or is denied for this reason.
         case gatesSeen(denial: String?)
-        /// Something is wanted for real that must not wait for this drill.
+        /// Real work must not wait for this drill.
         case preempted(reason: String)
     }
 
-    /// How an order to perform was answered.
+    /// The result of a request to perform a step.
     package enum TryResult: Hashable, Sendable {
         case succeeded(outputs: [String: String], summary: String)
-        /// It failed; another try may succeed.
+        /// It failed; another attempt may succeed.
         case failed(reason: String)
-        /// It did nothing, and another try would not help.
+        /// It did nothing, and another attempt would not help.
         case refused(reason: String)
         /// It may or may not have taken effect: the answer was lost, or it was cut short.
         case outcomeUnknown(reason: String)
     }
 
-    /// The result of inspecting a try.
+    /// The result of inspecting an attempt.
     package enum Inspection: Hashable, Sendable {
         case done(outputs: [String: String], summary: String)
         /// It ran to its end, and failed.
@@ -114,35 +114,36 @@ extension Execution {
         case notDone
         case stillRunning
         case unknown(reason: String)
-        /// The agent that could tell is gone. It is asked again for as long as a restart takes, then a person is asked.
+        /// The agent that knows is gone. It is polled for as long as a restart takes; then an operator must decide.
         case unreachable(reason: String)
     }
 
     /// What is to be carried out once the records of the same outcome are committed. Answers come back as events.
     package enum Effect: Hashable, Sendable {
-        /// Do it, under the order's key; answered by ``Event/ended(_:_:)``.
+        /// Run the step under the request's key; answered by ``Event/ended(_:_:)``.
         case perform(StepRequest)
-        /// Look what became of it, doing nothing; answered by ``Event/inspected(_:_:)``. An order to perform it that is still
-        /// on its way, from this leader or an earlier one, must find itself refused after the answer `notDone`.
+        /// Determine the outcome without side effects; answered by
+        /// ``Event/inspected(_:_:)``. After the answer `notDone`, any request to perform it that is still in flight,
+        /// from this leader or an earlier one, must be refused.
         case inspect(StepRequest)
-        /// End what runs under this key, as far as it can be ended. Not answered by itself.
+        /// Stop whatever runs under this key, as far as possible. Has no answer of its own.
         case stop(HookKey)
-        /// Put the question to people. Repeated after a crash: the same question has the same name.
+        /// Put the question to operators. Repeated after a crash: the same question has the same name.
         case ask(Question)
         /// The question is moot.
         case withdraw(QuestionID)
-        /// Say ``Event/woke`` then. Replaces what was asked for before.
+        /// Deliver ``Event/woke`` at that instant. Replaces any earlier timer.
         case wakeAt(Instant)
         case alert(Alert)
     }
 
-    /// Something that people should hear about a step. Repeated after a crash.
+    /// A notification to operators about a step. Repeated after a crash.
     package struct Alert: Hashable, Sendable {
         package var step: StepID
-        /// Whether the execution waits for a person because of it.
+        /// Whether the execution waits for an operator because of it.
         package var needsPerson: Bool
         package var text: String
-        /// Whether the person may have the step tried again.
+        /// Whether the operator may retry the step.
         package var mayTryAgain: Bool
     }
 
@@ -151,7 +152,8 @@ extension Execution {
         /// To be committed together, in this order, before any effect is carried out.
         package internal(set) var records: [JournalEvent] = []
         package internal(set) var effects: [Effect] = []
-        /// Why what a person asked for is not done, and what can be; `nil` if it is, or if no person asked.
+        /// Why an operator's request was refused, and what is possible instead; `nil` if it was accepted, or there was
+        /// none.
         package internal(set) var refusal: String?
     }
 }

@@ -1,7 +1,7 @@
 import Domain
 
 extension ExecutionPass {
-    /// Takes the answer of an order to perform. One of another try than the one under way is stale and changes nothing.
+    /// Handles the result of a request to perform. A result for any attempt but the current one is stale and ignored.
     mutating func takeResult(_ result: Execution.TryResult, of key: HookKey) {
         guard var watch = watch(of: key), watch.mode != .asking else { return }
         switch result {
@@ -16,7 +16,7 @@ extension ExecutionPass {
         }
     }
 
-    /// Takes what an inspection showed.
+    /// Handles the result of an inspection.
     mutating func takeInspection(_ inspection: Execution.Inspection, of key: HookKey) {
         guard let watch = watch(of: key), case .looking = watch.mode else { return }
         switch inspection {
@@ -24,7 +24,7 @@ extension ExecutionPass {
         case .failed(let reason): conclude(watch, with: .failed(reason: reason))
         case .notDone: conclude(watch, with: watch.resultOfNothingDone)
         case .stillRunning:
-            // It runs after all: it gets its whole time again, and is told to stop when that is over.
+            // It is running after all: it gets its full timeout again, and is stopped when that expires.
             let isOverdue = now.instant >= watch.deadline
             lookAgain(watch, until: isOverdue && watch.isToldToStop ? watch.giveUpAt : nil, seen: "it is still running")
             if isOverdue { checkTime(of: key.step) }
@@ -50,7 +50,8 @@ extension ExecutionPass {
         conclude(watch, with: .succeeded(outputs: asked, summary: summary))
     }
 
-    /// An agent that cannot tell now will hardly do so later, so a person is asked long before the step's time is over.
+    /// An agent that does not know now is unlikely to know later, so an operator is asked long before the step's
+    /// timeout.
     private mutating func lookAgain(_ watch: Watch, until giveUpAt: Instant?, seen: String) {
         let step = watch.order.key.step
         if let giveUpAt, now.instant >= giveUpAt {
@@ -61,7 +62,8 @@ extension ExecutionPass {
         execution.watches[step]?.mode = .pausing(until: now.instant.advanced(by: Watch.timeBetweenLooks))
     }
 
-    /// The last try of a step whose effect is not known is in doubt like any other: only a further try would settle it.
+    /// If the outcome of the last attempt is unknown, the step is in doubt like any other: only another attempt would
+    /// settle it.
     private func resultOfSafeDoubt(_ watch: Watch, reason: String) -> StepResult {
         let reason = "\(watch.reasonOfDoubt); inspection: \(reason)"
         if watch.wasCutShort { return .interrupted(reason: reason) }
@@ -79,7 +81,7 @@ extension ExecutionPass {
         end(index, key.attempt, watch.order.isCompensation, with: result)
     }
 
-    /// Records the end of a try, and tells people where it matters to them.
+    /// Records the end of an attempt, and alerts operators if needed.
     mutating func end(_ index: Int, _ attempt: Int, _ isCompensation: Bool, with result: StepResult) {
         let step = state.steps[index].step.id
         execution.watches[step] = nil
@@ -104,8 +106,8 @@ extension Watch {
         return wasCutShort ? .interrupted(reason: reason) : .failed(reason: reason)
     }
 
-    /// Whether a program that took part was gone, which is no failure of the step. An agent may also be gone because of the step itself,
-    /// which therefore does not begin again for ever.
+    /// Whether a participating process died, which is not a failure of the step. The step itself may be what kills the
+    /// agent, so it is not restarted indefinitely.
     fileprivate var wasCutShort: Bool {
         switch doubt {
         case .interrupted: true
@@ -125,14 +127,14 @@ extension Watch {
 }
 
 extension ExecutionPass {
-    /// Inspects a try under way.
+    /// Inspects an attempt in progress.
     mutating func look(at step: StepID) {
         guard let watch = execution.watches[step] else { return }
         execution.watches[step]?.mode = .looking(answerBy: now.instant.advanced(by: Watch.longestLook))
         order(.inspect(watch.order))
     }
 
-    /// Does what is due for a try under way.
+    /// Handles the expired timers of an attempt in progress.
     mutating func checkTime(of step: StepID) {
         guard let watch = execution.watches[step] else { return }
         if watch.giveUpAt == nil, now.instant >= watch.deadline { return takeTooLong(watch) }
@@ -162,7 +164,7 @@ extension ExecutionPass {
         }
     }
 
-    /// Tells a try under way to stop, and waits a short time for its answer instead of its own.
+    /// Stops an attempt in progress, and shortens its deadline to a brief wait for the response.
     mutating func stop(_ watch: Watch) {
         let deadline = now.instant.advanced(by: Watch.longestStop)
         execution.watches[watch.order.key.step]?.deadline = min(watch.deadline, deadline)
@@ -216,7 +218,7 @@ extension StepProgress {
 }
 
 extension ExecutionPass {
-    /// Tells people of a step that failed or fell into doubt.
+    /// Alerts operators to a step that failed or is in doubt.
     mutating func alert(_ index: Int, isCompensation: Bool) {
         guard let alert = alert(for: state.steps[index], isCompensation: isCompensation) else { return }
         order(.alert(alert))

@@ -16,14 +16,14 @@ extension ExecutionPass {
         end(.aborted, reason: doubts.isEmpty ? reason : "\(reason); in doubt: \(doubts.text)")
     }
 
-    /// Ends at once when the epoch has moved on. The new epoch's execution inspects the world itself, and orders of
-    /// this one that are still on their way are refused by their epoch (rule S3).
+    /// Ends at once when the epoch has advanced. The new epoch's execution inspects the actual state itself, and this
+    /// one's in-flight requests are rejected by their epoch (rule S3).
     mutating func giveWay(to epoch: Epoch) {
         guard epoch > header.epoch else { return }
         endAtOnce("epoch \(epoch) took over from epoch \(header.epoch)")
     }
 
-    /// Tells running tries to stop and does not wait for their answers: their results stay in doubt.
+    /// Stops running attempts without waiting for their responses: their results stay in doubt.
     mutating func endAtOnce(_ reason: String) {
         if !state.isAborting { record(.execution(.aborted(execution: header.id, by: nil, reason: reason))) }
         for step in execution.watches.keys.sorted() {
@@ -33,7 +33,7 @@ extension ExecutionPass {
         }
     }
 
-    /// Retries a step, or a compensation while the runbook is being undone, with all its tries.
+    /// Retries a step, or a compensation while the runbook is being undone, with a fresh retry budget.
     mutating func retry(_ step: StepID, by person: OperatorName, reason: String) {
         forEachPart(of: step) { $0.retryPart($1, by: person, reason: reason) }
     }
@@ -51,8 +51,8 @@ extension ExecutionPass {
         }
     }
 
-    /// Counts a step, or while the runbook is undone a compensation, as done. A step has had its turn before: otherwise what needs
-    /// it would overtake what it waits for, an approval even.
+    /// Marks a step as done, or a compensation during rollback. The step must already have been reached: otherwise its
+    /// dependents would overtake its dependencies, even an approval.
     mutating func skip(_ step: StepID, by person: OperatorName, reason: String) {
         forEachPart(of: step) { $0.skipPart($1, by: person, reason: reason) }
     }
@@ -76,7 +76,7 @@ extension ExecutionPass {
         }
     }
 
-    /// The plan's name of a step that each agent carries out means every part that is not as it should be.
+    /// For a step that runs on every agent, its name in the plan selects every part that has failed or is in doubt.
     private mutating func forEachPart(of step: StepID, _ steer: (inout ExecutionPass, StepID) -> Void) {
         let (parts, seen) = (state.parts(of: step), outcome.records.count)
         let flawed = parts.filter { progress in
@@ -106,8 +106,8 @@ extension ExecutionPass {
 }
 
 extension ExecutionPass {
-    /// Asks people, for a step that `uses: approval`. The question's name is made of the try's, so that asking again after a
-    /// crash asks the same one.
+    /// Requests approval for a step that `uses: approval`. The question's ID is derived from the attempt's key, so
+    /// asking again after a crash asks the same question.
     mutating func ask(_ order: StepRequest, deadline: Instant) {
         let key = order.key
         let question = Question(
@@ -145,7 +145,7 @@ extension ExecutionPass {
         }
     }
 
-    /// Takes back the questions whose step no longer waits for them.
+    /// Withdraws the questions whose step no longer waits for them.
     mutating func withdrawMootQuestions() {
         for progress in state.steps {
             guard let question = progress.openQuestion, !progress.isRunning else { continue }
@@ -158,7 +158,7 @@ extension ExecutionPass {
 }
 
 extension ExecutionState.Phase {
-    /// One clause for people.
+    /// A human-readable clause.
     var text: String {
         switch self {
         case .forward: "the execution goes on"

@@ -1,9 +1,9 @@
 import Domain
 
-/// One event on its way through an execution: the state as it becomes, and what follows.
+/// The processing of one event by an execution: the evolving state, and the resulting records and effects.
 ///
-/// It is built to run to a standstill: every part looks at the durable state and does what is missing there, so that it
-/// does not matter whether a step of the way was taken just now or before a crash.
+/// It runs to a fixed point: every part reads the durable state and does whatever is missing, so it does not matter
+/// whether an earlier part ran just now or before a crash.
 struct ExecutionPass {
     var execution: Execution
     let now: Moment
@@ -38,7 +38,7 @@ struct ExecutionPass {
         askForWaking()
     }
 
-    /// Adds a record and takes it over.
+    /// Adds a record and applies it to the state.
     mutating func record(_ event: JournalEvent) {
         outcome.records.append(event)
         execution.apply(event, at: now.wall)
@@ -59,7 +59,7 @@ struct ExecutionPass {
         for step in execution.watches.keys.sorted() { checkTime(of: step) }
     }
 
-    /// Asks to be woken when the earliest wait is over, unless that was asked for already.
+    /// Requests a wake-up for the earliest deadline, unless one is already requested.
     private mutating func askForWaking() {
         guard execution.ending == nil else { return }
         let instants =
@@ -67,13 +67,15 @@ struct ExecutionPass {
             + [execution.writesAwaitedUntil.map { min($0, now.instant + Self.betweenLooks) }].compactMap { $0 }
         guard let next = instants.min(), next != execution.wakesAt else { return }
         execution.wakesAt = next
-        // First, so that a shell which answers an order at once does not take this for newer than what that answer asks for.
+        // Inserted first, so a caller that answers an effect synchronously does not mistake this for newer than the
+        // wake-up that its answer requests.
         outcome.effects.insert(.wakeAt(next), at: 0)
     }
 }
 
 extension ExecutionPass {
-    /// Begins a try of a step, or of its compensation: its condition, its parameters, the record, and then the order.
+    /// Begins an attempt of a step, or of its compensation: its condition, its parameters, the record, and then the
+    /// effect.
     mutating func begin(_ next: UpcomingTry) {
         guard let index = state.index(of: next.step) else { return }
         let (progress, isCompensation) = (state.steps[index], next.isCompensation)
@@ -109,12 +111,12 @@ extension ExecutionPass {
             execution.watches[progress.step.id] = Watch(order: order, mode: .performing, deadline: deadline)
             self.order(.perform(order))
         } catch {
-            // It never began, so that there is an end without a start and nothing to inspect after a crash.
+            // It never began, so there is an end without a start and nothing to inspect after a crash.
             end(index, attempt, isCompensation, with: .refused(reason: error.reason))
         }
     }
 
-    /// The reason for passing a step over; `nil` if it is to run. Asked once: a step that has begun goes on.
+    /// The reason for passing a step over; `nil` if it is to run. Evaluated once: a step that has started continues.
     private func unmetCondition(of progress: StepProgress) throws(Unfit) -> String? {
         guard let text = progress.step.condition, progress.attempt == 0 else { return nil }
         do {
@@ -124,8 +126,8 @@ extension ExecutionPass {
         }
     }
 
-    /// The order that this try is, filled in. The same state always gives the same order, so that a new leader inspects
-    /// exactly what the last one ordered.
+    /// The rendered request for this attempt. The same state always yields the same request, so a new leader inspects
+    /// exactly what the previous one sent.
     func stepOrder(of progress: StepProgress, attempt: Int, isCompensation: Bool) throws(Unfit) -> StepRequest {
         let action = isCompensation ? progress.step.compensation : progress.step.action
         guard let action else { throw Unfit(reason: "it has nothing that undoes it") }
@@ -172,7 +174,7 @@ extension ExecutionHeader {
     }
 }
 
-/// Why a step cannot be ordered.
+/// Why a step's request cannot be built.
 struct Unfit: Error {
     let reason: String
 }
@@ -193,7 +195,8 @@ extension Stage {
 }
 
 extension ExecutionPass {
-    /// Does what can be done, until nothing more can: each round adds a record, and there are only so many to add.
+    /// Advances until nothing more can be done. It terminates because each round adds a record, and their number is
+    /// finite.
     mutating func goOn() {
         var seen: Int
         repeat {
@@ -224,8 +227,8 @@ extension ExecutionPass {
 
     func isDue(_ next: UpcomingTry) -> Bool { beginsAt(next).map { $0 <= now.instant } ?? false }
 
-    /// When the try begins: after the wait between tries, and not before an agent that may be on its way back is there;
-    /// `nil` while that is not planned yet.
+    /// When the attempt starts: after the backoff, and after waiting for an agent that may be reconnecting; `nil` if
+    /// not scheduled yet.
     func beginsAt(_ next: UpcomingTry) -> Instant? {
         guard let progress = state.progress(of: next.step),
             let earliest = progress.trackBetweenTries == nil ? now.instant : execution.nextTries[next.step]
@@ -233,7 +236,7 @@ extension ExecutionPass {
         return max(earliest, awaitedUntil(next, of: progress) ?? earliest)
     }
 
-    /// A move has succeeded when customers can write in the target. Agents see that a few seconds after it is so.
+    /// A move has succeeded when customers can write in the target. Agents see that a few seconds later.
     private mutating func endWhenWritten() {
         guard header.isMove, let refusal = execution.refusedWrites else { return endForward() }
         let end = execution.writesAwaitedUntil ?? now.instant + Self.patienceWithWrites
@@ -251,13 +254,13 @@ extension ExecutionPass {
         end(.succeededWithFailures, reason: flaws.joined(separator: "; "))
     }
 
-    /// It stays open until the move is proposed or denied, so that no crash in between can lose the order.
+    /// It stays open until the move is proposed or denied, so that no crash in between can lose the operator's request.
     private mutating func endPreparation(_ denial: String?) {
         guard state.isPrepared else { return }
         if let denial { end(.aborted, reason: denial) } else { endForward() }
     }
 
-    /// A recovery waits for a person to repair what failed. A drill ends: its result is known.
+    /// A recovery waits for an operator to repair what failed. A drill ends: its result is known.
     private mutating func endFailedDrill() {
         end(.failed, reason: state.steps.compactMap(\.flaw).joined(separator: "; "))
     }
@@ -274,7 +277,7 @@ extension ExecutionPass {
         record(.execution(.ended(execution: header.id, outcome: outcome, reason: reason)))
     }
 
-    /// Gives every step between tries the instant of its next one, and forgets those that are no longer between tries.
+    /// Schedules the next attempt of every step in backoff, and clears the schedule of all others.
     private mutating func planNextTries() {
         for progress in state.steps {
             let id = progress.step.id
@@ -311,8 +314,9 @@ extension [StepID] {
 }
 
 extension ExecutionPass {
-    /// Rebuilds the part that is not stored: inspects every try that has a start and no end, asks open questions again, and tells people
-    /// again what waits for them. What the effects before the crash did is not known, and none of these does harm twice.
+    /// Rebuilds the volatile state: inspects every attempt that has a start but no end, repeats open questions, and
+    /// repeats alerts that need an operator. Which effects ran before the crash is unknown, and all of these are safe
+    /// to repeat.
     mutating func resume() {
         execution.isLive = true
         for index in state.steps.indices {
@@ -372,8 +376,8 @@ extension ExecutionPass {
         }
     }
 
-    /// What is left of the try's time by the wall clock, which may have jumped: between nothing and all of it. An aborted
-    /// execution was told to hurry.
+    /// The attempt's remaining time by the wall clock, which may have jumped, so it is clamped between zero and the
+    /// full timeout. An aborting execution uses the shorter stop timeout.
     private func deadline(of track: Track, _ order: StepRequest) -> Instant {
         let longest = state.isAborting && !order.isApproval ? min(order.timeout, Watch.longestStop) : order.timeout
         let passed = track.since.map { max(.zero, now.wall - $0) } ?? .zero

@@ -2,17 +2,17 @@ import Domain
 
 /// Everything durable about an execution: the fold of its records.
 package struct ExecutionState: Hashable, Sendable {
-    /// Where the execution as a whole stands.
+    /// The phase of the execution as a whole.
     package enum Phase: Hashable, Sendable {
-        /// Steps start as what they need is done. Halts, but stays here, when a step failed with `on_failure: stop` or is in
-        /// doubt: a person has it tried again, skips it, or aborts.
-        /// Goes to `compensating` when a step fails with `on_failure: compensate`, to `aborting`, to `ended`.
+        /// Steps start as their dependencies finish. Halts, but stays here, when a step failed with `on_failure: stop`
+        /// or is in doubt: an operator retries it, skips it, or aborts. Goes to `compensating` when a step fails with
+        /// `on_failure: compensate`, to `aborting`, to `ended`.
         case forward
         /// Nothing new starts but compensations, newest first, one at a time. Goes to `aborting` or `ended`.
         case compensating(because: StepID)
-        /// Nothing new starts; what runs was told to stop. Goes to `ended` when nothing runs any more.
+        /// Nothing new starts; running steps were asked to stop. Goes to `ended` when nothing runs any more.
         case aborting(by: OperatorName?, reason: String)
-        /// Stays so.
+        /// Terminal.
         case ended(ExecutionOutcome, reason: String)
     }
 
@@ -37,10 +37,10 @@ package struct ExecutionState: Hashable, Sendable {
 
     func index(of step: StepID) -> Int? { steps.firstIndex { $0.step.id == step } }
 
-    /// The step, or what each agent has to do of one that the plan names so.
+    /// The step, or its per-agent parts if this is its name in the plan.
     func parts(of step: StepID) -> [StepProgress] { steps.filter { $0.step.id == step || $0.step.nameInPlan == step } }
 
-    /// Whether it ends where another execution waits for a person, because a step failed or is in doubt.
+    /// Whether it ends, instead of waiting for an operator, when a step fails or is in doubt.
     var endsWhenHalted: Bool { header.kind == .drill && phase == .forward }
 
     /// The steps that this one needs and that are not done. A need that names no step is never done.
@@ -51,7 +51,7 @@ package struct ExecutionState: Hashable, Sendable {
         }
     }
 
-    /// Whether a failed try of a step, or of a compensation, may be followed by another.
+    /// Whether a failed attempt of a step, or of a compensation, may be followed by another.
     func mayTryAgain(isCompensation: Bool) -> Bool {
         switch phase {
         case .forward: !isCompensation
@@ -60,7 +60,7 @@ package struct ExecutionState: Hashable, Sendable {
         }
     }
 
-    /// Whether no other try follows if the one under way fails.
+    /// Whether no other attempt follows if the one in progress fails.
     func isLastTry(of progress: StepProgress, isCompensation: Bool) -> Bool {
         !mayTryAgain(isCompensation: isCompensation)
             || progress.track(isCompensation: isCompensation).failures + 1 >= progress.step.retry.attempts
@@ -76,15 +76,15 @@ package struct ExecutionState: Hashable, Sendable {
             }
     }
 
-    /// Whether a person's `retry` and `skip` of a step mean its compensation.
+    /// Whether an operator's `retry` and `skip` of a step mean its compensation.
     func isCompensationMeant(of progress: StepProgress) -> Bool {
         guard case .compensating = phase, case .succeeded = progress.forward.stage else { return false }
         return progress.step.compensation != nil
     }
 
-    /// Takes over what a record says; records of other executions and of other things change nothing.
+    /// Applies a record; records of other executions and other subjects are ignored.
     ///
-    /// The deciding part and the replay of a journal both come through here, so that they cannot differ.
+    /// Live decisions and journal replay both go through here, so they cannot diverge.
     mutating func apply(_ event: JournalEvent, at time: Timestamp) {
         switch event {
         case .execution(let event):
@@ -182,12 +182,13 @@ package struct ExecutionState: Hashable, Sendable {
 
 // A planned move has an execution for the steps that run before the old region is fenced, and one for the rest.
 extension ExecutionState {
-    /// Whether all steps before the fence are done, so that only the gates decide whether the move goes on.
+    /// Whether all steps before the fence are done, so that only the gates decide whether the move continues.
     package var isPrepared: Bool {
         header.preparing != nil && phase == .forward && hasDoneEveryStep
     }
 
-    /// What the execution of the move finds done. Those that succeeded come first, in that order: the newest is undone first.
+    /// The steps that the move's execution inherits as done. Those that succeeded come first, in order of completion,
+    /// because the newest is undone first.
     package var preparedSteps: [PreparedStep] {
         let others = steps.map(\.step.id).filter { !succeeded.contains($0) }
         return (succeeded + others).compactMap(progress).compactMap { progress in
@@ -197,8 +198,8 @@ extension ExecutionState {
         }
     }
 
-    /// What a runbook finds done that finishes this move: a database that was promoted is not promoted again, nor is its source fenced
-    /// again. `nil` where nothing was promoted.
+    /// The steps that a runbook finishing this move inherits as done: a promoted database is not promoted again, nor is
+    /// its source fenced again. `nil` if nothing was promoted.
     package func promotions(in runbook: [Step]) -> [PreparedStep]? {
         func isDone(_ action: DatabaseAction, by prepared: PreparedStep) -> Bool {
             guard let progress = progress(of: prepared.step), hasSucceeded(prepared.step),
@@ -263,7 +264,8 @@ extension Stage.Fact {
 }
 
 extension [Step] {
-    /// The runbook with the prepared steps as they ran: each agent's part by itself, also if there are other agents by now.
+    /// The runbook with the prepared steps as they ran, each agent's part separately, even if the agents have changed
+    /// since.
     package func takingOver(_ preparation: ExecutionState) -> [Step] {
         flatMap { step in
             let parts = preparation.steps.map(\.step).filter { $0.nameInPlan == step.id }

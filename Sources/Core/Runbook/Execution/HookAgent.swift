@@ -1,13 +1,13 @@
 import Domain
 
-/// An agent that runs hooks, as the execution's shell knows it at the moment.
+/// An agent that runs hooks, as the controller currently knows it.
 package struct HookAgent: Hashable, Sendable {
     package var id: AgentID
     package var region: RegionID
-    /// `nil` where it has not said yet which it has.
+    /// `nil` if it has not reported its hooks yet.
     package var hooks: Set<HookName>?
     package var ledger: HookLedgerID?
-    /// Until when one that is not there may be on its way back; `nil` where it can be given hooks now.
+    /// Until when a disconnected agent is expected back; `nil` if it can run hooks now.
     package var awaitedUntil: Instant?
 
     package init(
@@ -24,7 +24,7 @@ package struct HookAgent: Hashable, Sendable {
         self.awaitedUntil = awaitedUntil
     }
 
-    /// Whether it has the hook and is in the region; `nil` where it has not said.
+    /// Whether it has the hook and is in the region; `nil` where it has not reported its hooks.
     package func has(_ hook: HookName, in region: RegionID) -> Bool? {
         self.region == region ? hooks?.contains(hook) : false
     }
@@ -66,13 +66,13 @@ extension Scenario {
 }
 
 extension Action {
-    /// The hook of an agent that it is.
+    /// The agent hook that implements it.
     package var hook: HookName? { agentStep?.hook(with) }
 
-    /// What the plan tells that hook besides.
+    /// The additional parameters that the plan passes to that hook.
     package var hookParameters: [String: String] { agentStep?.hookParameters(with) ?? [:] }
 
-    /// Whether it changes what each host has of its own, so that every agent that has the hook carries it out.
+    /// Whether it changes per-host state, so that every agent that has the hook carries it out.
     var isForEachAgent: Bool { agentStep?.isForEachAgent(with) ?? false }
 
     /// Where the hook is to run.
@@ -80,9 +80,9 @@ extension Action {
 }
 
 extension [Step] {
-    /// The runbook with a step for each agent where all of them have to do it, so that one that fails is seen, tried again or
-    /// skipped by itself. What needs the step needs all of these (``ExecutionState/parts(of:)``). The agents are all that are
-    /// known, also those that are not there at the moment.
+    /// Expands each step that must run on every agent into one step per agent, so a failure is reported, retried or
+    /// skipped individually. Dependents of the step depend on all its parts (``ExecutionState/parts(of:)``). All known
+    /// agents are included, even disconnected ones.
     func spread(over agents: [HookAgent], in scope: TemplateScope) -> [Step] {
         flatMap { step in
             guard step.agent == nil, step.action.isForEachAgent, let hook = step.action.hook,
@@ -94,7 +94,7 @@ extension [Step] {
 }
 
 extension Step {
-    /// One agent alone does it under the plan's name.
+    /// With a single agent, the step keeps its name from the plan.
     fileprivate func parts(for agents: [AgentID]) -> [Step] {
         guard !agents.isEmpty else { return [self] }
         var names = agents.count == 1 ? [id] : agents.map { StepID("\(id).\($0)") }
@@ -110,9 +110,9 @@ extension Step {
     var nameInPlan: StepID { agent == nil ? id : StepID(id.rawValue.prefix { $0 != "." }) }
 }
 
-// Agents that are gone: which are waited for, and which are not.
+// Which disconnected agents are waited for.
 extension ExecutionPass {
-    /// Until when the try waits for an agent that may be about to return; `nil` if one that can do it is connected.
+    /// Until when the attempt waits for an agent that may be about to return; `nil` if one that can do it is connected.
     func awaitedUntil(_ next: UpcomingTry, of progress: StepProgress) -> Instant? {
         let (step, agents) = (progress.step, execution.hookAgents)
         guard let action = next.isCompensation ? step.compensation : step.action, action.hook != nil,
@@ -125,7 +125,8 @@ extension ExecutionPass {
         return agents.filter { awaited.contains($0.id) }.awaitedUntil(for: rendered)
     }
 
-    /// Whether other agents do their parts of the step, or have done them: then a host that is down must not hold a recovery.
+    /// Whether other agents do their parts of the step, or have done them: then a host that is down must not block a
+    /// recovery.
     func isDoneByOthers(_ progress: StepProgress, _ action: Action) -> Bool {
         state.parts(of: progress.step.nameInPlan).contains { other in
             guard other.step.id != progress.step.id else { return false }

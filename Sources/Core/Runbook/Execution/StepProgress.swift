@@ -4,18 +4,19 @@ import OperatorAPI
 /// Everything durable about one step of an execution.
 package struct StepProgress: Hashable, Sendable {
     package let step: Step
-    /// The number of the last try. One count for the step and its compensation, so that no two tries share a key.
+    /// The number of the last attempt. One count for the step and its compensation, so that no two attempts share a
+    /// key.
     package internal(set) var attempt = 0
-    /// The agent that was given the last try: it alone can tell what became of it.
+    /// The agent that ran the last attempt: only it knows the outcome.
     package internal(set) var agent: AgentID?
-    /// That agent's ledger then: with another it cannot tell either.
+    /// That agent's ledger at the time: with a different ledger, it does not know the outcome either.
     package internal(set) var ledger: HookLedgerID?
     package internal(set) var forward = Track()
     package internal(set) var compensation = Track()
     package internal(set) var outputs: [String: String] = [:]
     package internal(set) var approval: Approval?
 
-    /// What a step that `uses: approval` asked, and what it heard.
+    /// The question of a step that `uses: approval`, or its answer.
     package enum Approval: Hashable, Sendable {
         case asked(Question)
         case answered(isApproved: Bool, by: OperatorName, reason: String)
@@ -23,7 +24,7 @@ package struct StepProgress: Hashable, Sendable {
 
     init(step: Step) { self.step = step }
 
-    /// Whether what needs this step may go on.
+    /// Whether dependent steps may proceed.
     package var isDone: Bool {
         switch forward.stage {
         case .succeeded, .passedOver, .skipped: true
@@ -32,7 +33,7 @@ package struct StepProgress: Hashable, Sendable {
         }
     }
 
-    /// Whether nothing new may start while it stands like this. A step in doubt may have failed.
+    /// Whether nothing new may start while it is in this state. A step in doubt may have failed.
     var isHalting: Bool {
         switch forward.stage {
         case .failed, .inDoubt: step.onFailure != .continue
@@ -40,10 +41,10 @@ package struct StepProgress: Hashable, Sendable {
         }
     }
 
-    /// Whether a try of it, or of its compensation, is under way.
+    /// Whether an attempt of it, or of its compensation, is in progress.
     package var isRunning: Bool { forward.stage == .running || compensation.stage == .running }
 
-    /// The question that waits for a person.
+    /// The question that waits for an operator.
     var openQuestion: Question? {
         guard case .asked(let question)? = approval else { return nil }
         return question
@@ -60,54 +61,55 @@ package struct StepProgress: Hashable, Sendable {
     }
 }
 
-/// Where a step stands, or the compensation of a step: both go through the same stages.
+/// The stage of a step, or of its compensation: both go through the same stages.
 ///
-/// The stages are durable: each is reached by a record of the journal. What a crash may forget (time-outs, inspections under
-/// way) is in ``Watch``. `next(after:)` is the whole table of transitions; a test prints it.
+/// The stages are durable: each is reached by a record of the journal. What a crash may forget (time-outs, inspections
+/// in progress) is in ``Watch``. `next(after:)` is the whole table of transitions; a test prints it.
 package enum Stage: Hashable, Sendable {
-    /// Not begun, or to be repeated: its try was cut short, or a person asked for another.
-    /// Goes to `running` when what it needs is done, `passedOver` when its condition does not hold, `failed` when its
-    /// parameters cannot be filled in, `skipped` by a person when it is the undoing of a step, or when its only agent is gone
-    /// and others do their parts.
+    /// Not started, or to be repeated: its attempt was interrupted, or an operator requested a retry. Goes to `running`
+    /// when its dependencies are done, `passedOver` when its condition does not hold, and `failed` when its parameters
+    /// cannot be rendered. Goes to `skipped` when an operator skips a compensation, or when its only agent is gone and
+    /// others run their parts.
     case waiting
-    /// A try was journalled as started, and no end of it. Whether it takes effect is open until its answer or an inspection.
-    /// Goes to `succeeded`, `betweenTries`, `failed`, `inDoubt`, or back to `waiting` when it was cut short.
+    /// An attempt's start is journalled, but not its end. Whether it takes effect is unknown until its response or an
+    /// inspection. Goes to `succeeded`, `betweenTries`, `failed`, `inDoubt`, or back to `waiting` if it was
+    /// interrupted.
     case running
-    /// A try failed, and another follows after a wait.
-    /// Goes to `running`, or to `failed` when nothing more may start; it may be skipped, and a person may have it tried at once.
+    /// An attempt failed, and another follows after a wait. Goes to `running`, or to `failed` when nothing more may
+    /// start; it may be skipped, and an operator may retry it at once.
     case betweenTries(reason: String)
-    /// Done. Stays so.
+    /// Done. Terminal.
     case succeeded(summary: String)
-    /// All tries failed, or one was refused. What follows is the step's `on_failure`.
-    /// A person may have it tried again (`waiting`) or skip it.
+    /// All attempts failed, or one was refused. What follows is the step's `on_failure`. An operator may retry it
+    /// (`waiting`) or skip it.
     case failed(reason: String)
-    /// A try may or may not have taken effect, and inspection did not tell. Only a person moves it on, to `waiting` or to
-    /// `skipped`; what needs it waits for that, regardless of `on_failure`.
+    /// An attempt may or may not have taken effect, and inspection was inconclusive. Only an operator moves it on, to
+    /// `waiting` or to `skipped`; its dependents wait for that, regardless of `on_failure`.
     case inDoubt(reason: String)
-    /// Its condition did not hold. Stays so; what needs it goes on.
+    /// Its condition did not hold. Terminal; its dependents proceed.
     case passedOver(reason: String)
-    /// A person said to go on without it, or `nil`: the only agent that could do it was gone, and others did their parts.
-    /// Stays so; counts as done.
+    /// Skipped by an operator or, if `nil`, because its only agent was gone and others ran their parts. Terminal;
+    /// counts as done.
     case skipped(by: OperatorName?, reason: String)
 
     /// What a record says about a step, or about its compensation.
     package enum Fact: Hashable, Sendable {
         case started
         case succeeded(summary: String)
-        /// A try failed and more are allowed.
+        /// An attempt failed and more are allowed.
         case failed(reason: String)
-        /// A try failed and no more are allowed.
+        /// An attempt failed and no more are allowed.
         case failedForGood(reason: String)
         case fellInDoubt(reason: String)
         case interrupted
-        /// Nothing more may start, so that there will be no other try.
+        /// Nothing more may start, so there will be no other attempt.
         case gaveUp
         case passedOver(reason: String)
         case skipped(by: OperatorName?, reason: String)
         case retried
     }
 
-    /// The stage without its circumstances, for people.
+    /// The name of the stage, without details.
     package var name: String { view.rawValue }
 
     package var view: StepView.State {
@@ -123,7 +125,7 @@ package enum Stage: Hashable, Sendable {
         }
     }
 
-    /// The stage that follows; `nil` where the fact means nothing.
+    /// The stage that follows; `nil` if the fact does not apply to this stage.
     package func next(after fact: Fact) -> Stage? {
         switch self {
         case .waiting: nextFromWaiting(after: fact)
@@ -175,22 +177,22 @@ package enum Stage: Hashable, Sendable {
     }
 }
 
-/// The way of a step, or of its compensation, through its stages, with what is counted and timed on it.
+/// The progress of a step, or of its compensation, through its stages, with counters and times.
 package struct Track: Hashable, Sendable {
     package internal(set) var stage = Stage.waiting
-    /// Failed tries since the first, or since a person asked for another.
+    /// Failed attempts since the first, or since an operator asked for another.
     package internal(set) var failures = 0
-    /// When the first try started, or the first since a person asked for another.
+    /// When the first attempt started, or the first since an operator asked for another.
     private var began: Timestamp?
-    /// When it came into its stage.
+    /// When it entered its stage.
     package internal(set) var since: Timestamp?
 
     init() {}
 
-    /// Of a step that another execution has done.
+    /// For a step that another execution has completed.
     init(doneAs stage: Stage, at time: Timestamp?) { (self.stage, since) = (stage, time) }
 
-    /// Goes on by one fact; one that means nothing in this stage changes nothing.
+    /// Applies one fact; a fact that does not apply to this stage is ignored.
     mutating func take(_ fact: Stage.Fact, at time: Timestamp) {
         guard let next = stage.next(after: fact) else { return }
         stage = next
@@ -211,14 +213,14 @@ package struct Track: Hashable, Sendable {
         return took(at: since)
     }
 
-    /// How long its tries took, without the time that people took; `nil` if there was none. By times of day, of which a clock may
-    /// be set back.
+    /// How long its attempts took, excluding waits for operators; `nil` if there was none. Measured by the wall clock,
+    /// which may be set back.
     func took(at now: Timestamp) -> Duration? {
         guard let began else { return nil }
         switch stage {
         case .running, .betweenTries, .waiting: return max(now - began, .zero)
         case .succeeded, .failed, .inDoubt, .passedOver: return max((since ?? now) - began, .zero)
-        // A person skipped it, some time after its last try.
+        // An operator skipped it, some time after its last attempt.
         case .skipped: return nil
         }
     }

@@ -1,8 +1,8 @@
 import Domain
 
-/// One try of a step, or of its compensation, with everything that carrying it out or inspecting it takes.
+/// One attempt of a step, or of its compensation, with everything needed to run or inspect it.
 package struct StepRequest: Hashable, Sendable {
-    /// Names the try. Carried out under this name, it never runs twice.
+    /// Identifies the attempt. The same key never runs twice.
     package var key: HookKey
     package var isCompensation: Bool
     /// Its parameters are filled in.
@@ -20,9 +20,9 @@ package struct StepRequest: Hashable, Sendable {
     package var timeout: Duration
     /// The agent that is to run the hook; `nil` for other steps, and where no agent can.
     package var agent: AgentID?
-    /// The only one that may; `nil` where any can that has the hook.
+    /// The only agent that may run it; `nil` if any agent with the hook may.
     package var onlyAgent: AgentID?
-    /// The agent's ledger when the try began.
+    /// The agent's ledger when the attempt began.
     package var ledger: HookLedgerID?
 
     package init(
@@ -55,7 +55,8 @@ package struct StepRequest: Hashable, Sendable {
     var isSafeToRepeat: Bool { action.uses.kind?.entry.isSafeToRepeat ?? false }
 }
 
-/// A try that has its turn: it begins at once, but for a wait between tries and for an agent that may be on its way back.
+/// An attempt that is next to run: it starts at once, except for backoff and for waiting on an agent that may be
+/// reconnecting.
 struct UpcomingTry: Hashable, Sendable {
     var step: StepID
     var isCompensation: Bool
@@ -74,7 +75,7 @@ extension ExecutionState {
     /// Whether a step that failed or is in doubt keeps others from beginning.
     var isHalted: Bool { steps.contains(where: \.isHalting) }
 
-    /// Tries of a step that has begun go on while a failed sibling halts the rest, so that a person finds it settled.
+    /// Retries of a started step continue while a failed sibling halts the rest, so the operator finds it settled.
     private var upcomingSteps: [StepID] {
         let isHalted = isHalted
         return steps.filter { progress in
@@ -86,8 +87,8 @@ extension ExecutionState {
         }.map(\.step.id)
     }
 
-    /// The newest step that is not undone yet, when nothing else runs. What is in doubt waits for a person first: to undo around
-    /// it would make the doubt worse.
+    /// The newest step that is not undone yet, when nothing else runs. A step in doubt waits for an operator first:
+    /// undoing others around it would add to the uncertainty.
     private var nextToUndo: StepID? {
         guard !steps.contains(where: { $0.isRunning || $0.isInDoubt }) else { return nil }
         if let begun = steps.first(where: { $0.trackBetweenTries != nil }) { return begun.step.id }
@@ -98,15 +99,15 @@ extension ExecutionState {
     }
 }
 
-/// The part of a running try that is not in the journal: what this process waits for, and until when.
+/// The part of a running attempt that is not in the journal: what this process waits for, and until when.
 ///
 /// It is lost in a crash; ``Execution/Event/resumed`` rebuilds it.
 struct Watch: Hashable, Sendable {
     /// What is awaited.
     enum Mode: Hashable, Sendable {
-        /// The answer of what was ordered. Goes to `looking` when it is lost or late.
+        /// The response to the request. Goes to `looking` when it is lost or late.
         case performing
-        /// The answer of a person. Ends with it, or at the deadline.
+        /// The answer of an operator. Ends with it, or at the deadline.
         case asking
         /// The answer of an inspection. Goes to `pausing` when it does not settle the matter.
         case looking(answerBy: Instant)
@@ -114,24 +115,25 @@ struct Watch: Hashable, Sendable {
         case pausing(until: Instant)
     }
 
-    /// Why the try has to be inspected.
+    /// Why the attempt has to be inspected.
     enum Doubt: Hashable, Sendable {
         /// A crash or a change of leader came in between.
         case interrupted
         case answerLost(reason: String)
         case tookTooLong
-        /// It was told to stop because the execution is being aborted, and did not answer.
+        /// It was asked to stop because the execution is being aborted, and did not answer.
         case stopped
     }
 
     let order: StepRequest
     var mode: Mode
-    /// When the try has taken too long: it is told to stop.
+    /// The attempt's timeout, at which it is stopped.
     var deadline: Instant
-    /// When looking ends and a person is needed; set when the try is told to stop, or its fate cannot be determined.
+    /// When inspection ends and an operator is needed; set when the attempt is asked to stop, or its outcome cannot be
+    /// determined.
     var giveUpAt: Instant?
     var doubt: Doubt?
-    /// Whether this process has ordered it to stop.
+    /// Whether this process has asked it to stop.
     var isToldToStop = false
     /// What the last inspection saw.
     var lastSeen: String?
@@ -149,10 +151,10 @@ struct Watch: Hashable, Sendable {
     static let timeBetweenLooks = Duration.seconds(2)
     /// How long an inspection may take: longer than an agent's reconnection and the `inspect` command of a hook.
     static let longestLook = Duration.seconds(15)
-    /// How long a try that was told to stop, or whose fate is unknown, is inspected before a person is asked: longer than
-    /// the restart of an agent.
+    /// How long an attempt that was asked to stop, or whose outcome is unknown, is inspected before an operator is
+    /// asked: longer than the restart of an agent.
     static let longestDoubt = Duration.seconds(30)
     static let mostAttemptsCutShort = 10
-    /// How long an aborted execution waits for the answer of a try before it looks for itself.
+    /// How long an aborted execution waits for the answer of an attempt before it inspects it.
     static let longestStop = Duration.seconds(10)
 }

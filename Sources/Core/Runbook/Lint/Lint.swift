@@ -9,10 +9,10 @@ package enum Lint {
         return Finding.Severity.allCases.flatMap { severity in findings.filter { $0.severity == severity } }
     }
 
-    /// What would stop or spoil the runbooks now, by what agents have and say.
+    /// The problems that would block or impair the runbooks now, according to the agents' reports.
     package static func obstacles(to plan: Plan, facts: LintFacts) -> [Finding] {
         var facts = facts
-        // A database that cannot be asked may well take writes.
+        // A database that cannot be queried may well accept writes.
         for index in facts.agents?.indices ?? 0..<0 {
             facts.agents?[index].databases.removeAll { $0.takesWrites == nil }
         }
@@ -38,7 +38,7 @@ package enum Lint {
         StepRule(), EachAgentRule(), HookRule(), ReservedNameRule(), MoveRule(), PromotionRule(), FenceRule(),
         RejoinRule(), SourceDependencyRule(), PreparationRule(),
         DNSRecordRule(), DNSNameRule(), DNSProviderRule(), VerificationRule(), NotFencedRule(),
-        // Whether it is enough.
+        // Whether the plan is sufficient.
         ObjectiveRule(), GaugeRule(), BackupRule(), CoverageRule(), DrillRule(), CommunicationRule(), PeopleRule(),
         FileNameRule(), SecretRule(),
     ]
@@ -63,7 +63,7 @@ package struct LintFacts: Sendable {
         package var fence: FenceDescription?
         /// Applications without a plan that it can fence.
         package var fencesWithoutPlan: [ApplicationID]
-        /// Why hooks would fail if they were ordered now.
+        /// Why hooks would fail if they were run now.
         package var hookDefects: [HookName: String]
         /// How many checks it can run, for all plans together.
         package var mostChecks: Int

@@ -1,6 +1,6 @@
 import Domain
 
-/// What every rule needs: the plan, the facts, and where things stand.
+/// What every rule needs: the plan, the facts, and the paths of the plan's parts.
 struct LintContext: Sendable {
     let plan: Plan
     let facts: LintFacts
@@ -31,7 +31,8 @@ struct LintContext: Sendable {
         }.map(\.id)
     }
 
-    /// Whether the scenario only ever leaves a healthy region. The first one that moves is also what `holdfast failover` takes.
+    /// Whether the scenario only ever leaves a healthy region. The first one that moves is also what
+    /// `holdfast failover` uses.
     func isPlannedMove(_ scenario: Scenario) -> Bool {
         let isDrilled =
             scenario.movesRegion && scenario.id != "failover" && plan.drills.contains { $0.scenario == scenario.id }
@@ -58,7 +59,7 @@ struct LintContext: Sendable {
     var vantageChecks: [CheckDefinition] { plan.checks.filter { $0.isCritical && $0.from.contains(.vantage) } }
 }
 
-/// The runbook of one scenario, with the order of its steps and where they stand.
+/// The runbook of one scenario, with the order of its steps and their paths.
 struct LintRunbook: Sendable {
     let scenario: Scenario
     let path: PlanPath
@@ -89,7 +90,7 @@ struct LintRunbook: Sendable {
 
     func step(_ id: StepID) -> Step? { byName[id] }
 
-    /// The actions of its steps and what undoes them.
+    /// The actions of its steps and their compensations.
     var uses: [LintUse] {
         steps.flatMap { step, path in
             let action = LintUse(
@@ -98,7 +99,7 @@ struct LintRunbook: Sendable {
                 at: path,
                 templates: .step(self, after: step.needs)
             )
-            // What undoes a step knows what the step gave.
+            // A compensation can use the step's outputs.
             let compensation = step.compensation.map {
                 LintUse($0.uses, $0.with, at: path["compensate"], templates: .step(self, after: [step.id]))
             }
@@ -107,7 +108,7 @@ struct LintRunbook: Sendable {
     }
 }
 
-/// One `uses:` with its `with:`, wherever it stands in the plan.
+/// One `uses:` with its `with:`, wherever it appears in the plan.
 struct LintUse: Sendable {
     /// Which templates its parameters may contain.
     enum Templates: Sendable {
@@ -169,7 +170,7 @@ extension Parameters {
         if case .text(let text) = self[name] { text } else { nil }
     }
 
-    /// The text of a parameter if it is one value looked up and nothing else, for example `{{target}}`.
+    /// The text of a parameter if it is a single template lookup, for example `{{target}}`.
     func path(_ name: String) -> TemplatePath? {
         text(name).flatMap { try? Template($0) }?.onlyPath
     }

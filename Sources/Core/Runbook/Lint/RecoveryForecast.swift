@@ -1,17 +1,18 @@
 import Domain
 
-/// How long a recovery is expected to take, from the loss of a region until its clients are redirected: the detection at its
-/// bound, and the steps as long as they really took. Waiting for people is left out.
+/// How long a recovery is expected to take, from the loss of a region until its clients are redirected: the detection
+/// at its bound, and the steps as long as they really took. Time spent waiting for operators is excluded.
 package struct RecoveryForecast: Hashable, Sendable {
     package struct StepForecast: Hashable, Sendable {
         package let step: StepID
         package let takes: Duration
-        /// Whether it took so long when it last succeeded; else it never has, and this is its bound.
+        /// Whether this is the duration of its last success; otherwise it has never succeeded, and this is its upper
+        /// bound.
         package let isMeasured: Bool
     }
 
     package let detection: Duration
-    /// The longest way through the runbook, in the order in which it is gone.
+    /// The runbook's critical path, in execution order.
     package let steps: [StepForecast]
     package let cached: Duration
 
@@ -20,7 +21,7 @@ package struct RecoveryForecast: Hashable, Sendable {
     /// The bound is that of the same runbook.
     package init(of runbook: [Step], _ bound: RecoveryBound, by times: StepTimes) {
         let forecasts = runbook.map { step in
-            // What people took to answer says nothing about the next time.
+            // The time that an approval took does not predict the next one.
             let measured = step.asksPeople ? .zero : times[step]
             return StepForecast(step: step.id, takes: measured ?? step.longest, isMeasured: measured != nil)
         }

@@ -1,19 +1,21 @@
 import Domain
 
-/// How long it can take from the loss of a region until its clients are redirected to the other: an upper bound while there is a leader
-/// and the target is ready. Waiting for people is left out.
+/// How long it can take from the loss of a region until its clients are redirected to the other: an upper bound while
+/// there is a leader and the target is ready. Time spent waiting for operators is excluded.
 package struct RecoveryBound: Hashable, Sendable {
     package let failover: FailoverBound
     package let runbook: RunbookBound
-    /// How long resolvers may remember what the runbook changes.
+    /// How long resolvers may cache the records that the runbook changes.
     package let cached: Duration
     package let waitsForPeople: Bool
 
     package var longest: Duration { failover.commit + afterCommit }
-    /// Where it is lost while a controller whose vote is needed is away by plan, from that one's return.
+    /// The bound if the region is lost while a controller whose vote is needed is gracefully stopped, counted from that
+    /// controller's return.
     package var longestAfterPlannedStop: Duration { failover.commitAfterPlannedStop + afterCommit }
 
-    /// How long people may take to answer, in whole seconds; `nil` where they are not asked, or there is no such time.
+    /// How long operators have to answer within the RTO, in whole seconds; `nil` if they are not asked, or no time is
+    /// left.
     package func timeForPeople(by objectives: Objectives) -> Duration? {
         guard waitsForPeople, let rto = objectives.rto, rto >= longest else { return nil }
         return .seconds((rto - longest).components.seconds)
@@ -35,8 +37,8 @@ package struct RecoveryBound: Hashable, Sendable {
 }
 
 extension [Step] {
-    /// Without the steps for after a recovery, unless others need them: those that make standbys, and those that come when clients are
-    /// redirected and may fail.
+    /// Without the post-recovery steps, unless others depend on them: those that create standbys, and those that run
+    /// after clients are redirected and are allowed to fail.
     package var untilServed: [Step] {
         let graph = StepGraph(self)
         let later = graph.downstream(of: filter { $0.action.controllerStep == .dnsFailover }.map(\.id))
@@ -52,10 +54,10 @@ extension [Step] {
 ///
 /// With `every`, `timeout` and `down_after` of the slowest critical check, and *q* for the round trip:
 ///
-/// - *seen down*: `every + timeout` until the first bad result, since one that was good just before the failure is followed by
-///   a bad one after `every`, and that one takes at most `timeout`; `down_after − 1` more of at most `max(every, timeout)`
-///   each; and `report_every + q` until a controller hears it.
-/// - *silent*: `silence_after + q`, since the last report may have been under way.
+/// - *seen down*: `every + timeout` until the first bad result, since one that was good just before the failure is
+///   followed by a bad one after `every`, and that one takes at most `timeout`; `down_after − 1` more of at most
+///   `max(every, timeout)` each; and `report_every + q` until a controller receives it.
+/// - *silent*: `silence_after + q`, since the last report may have been in flight.
 /// - *verdict*: the later of both, and `confirm`. That is counted from the first bad result where every agent of a vantage
 ///   region turns at once; where they turn one by one the region abstains in between, and only from there is it sure.
 /// - *proposal*: the trigger's `for`, or its `restart_grace` if that is longer and the agents still report; then `2 q`: verdicts are published, the leader proposes.
@@ -63,8 +65,8 @@ extension [Step] {
 ///   by side with detection. To a region whose agents still report it is as late as `q` after the proposal.
 /// - *commit*: `2 q`: votes, and the leader's transaction.
 ///
-/// A region that fails while a controller is away by plan holds what that one has left to it. Where its vote is needed, it
-/// comes `longestHold` of those last grants after its return.
+/// A region that fails while a controller is gracefully stopped still holds that controller's handover grants. If its
+/// vote is needed, the vote comes `longestHold` of those grants after its return.
 package struct FailoverBound: Hashable, Sendable {
     /// Until the verdict takes effect, at the latest of both cases.
     package let verdict: Duration
@@ -73,7 +75,8 @@ package struct FailoverBound: Hashable, Sendable {
     /// Until the commit, where they still report but their fences cannot confirm.
     package let commitWhenReporting: Duration
 
-    /// Until the commit, from the failure or from the return of a controller that had stopped by plan, whichever is later.
+    /// Until the commit, from the failure or from the return of a controller that was gracefully stopped, whichever is
+    /// later.
     package let commitAfterPlannedStop: Duration
 
     /// The bound of L1, for every kind of failure.
@@ -108,8 +111,8 @@ extension CheckDefinition {
     fileprivate var longestUntilDown: Duration { every + timeout + max(every, timeout) * (downAfter - 1) }
 }
 
-/// How long a runbook can take, if every step needs all its tries and each takes all its time. Waiting for people is left
-/// out: no plan bounds that.
+/// How long a runbook can take, if every step needs all its attempts and each takes all its time. Time spent waiting
+/// for operators is excluded: no plan bounds that.
 package struct RunbookBound: Hashable, Sendable {
     package let longest: Duration
     package let waitsForPeople: Bool
@@ -121,13 +124,13 @@ package struct RunbookBound: Hashable, Sendable {
 }
 
 extension Step {
-    /// How long it can take, but for people.
+    /// How long it can take, excluding waits for operators.
     package var longest: Duration {
         guard !asksPeople else { return .zero }
         return timeout * tries + backoffs
     }
 
-    /// The waits between all its tries, together.
+    /// The waits between all its attempts, together.
     var backoffs: Duration { (1..<tries).reduce(.zero) { $0 + retry.wait(afterFailures: $1) } }
 
     private var tries: Int { min(max(1, retry.attempts), Self.mostTries) }
@@ -139,12 +142,12 @@ extension Step {
 
     var asksPeople: Bool { action.uses.kind == .approval }
 
-    /// What lint lets through; more would only make this slow.
+    /// The most that lint allows; more would only make this slow.
     private static var mostTries: Int { 100 }
 }
 
-/// How long a drill that moves the application can take, but for people, and for databases that become standbys again: these may have
-/// to copy all data, and interrupt no one.
+/// How long a drill that moves the application can take, excluding waits for operators and for databases that become
+/// standbys again: these may have to copy all data, and interrupt no one.
 package struct DrillBound: Hashable, Sendable {
     package let there: Duration
     package let stay: Duration
@@ -160,7 +163,7 @@ package struct DrillBound: Hashable, Sendable {
         back = Self.longestMove(by: failback, plan)
     }
 
-    /// A proposal without its votes is given up at its deadline.
+    /// A proposal without its votes is abandoned at its deadline.
     private static func longestMove(by scenario: Scenario, _ plan: Plan) -> Duration {
         let steps = scenario.runbook.filter { !$0.makesStandby }
         return plan.detection.proposalDeadline + RunbookBound(steps).longest

@@ -5,8 +5,8 @@ extension Scenario {
     ///
     /// After a failover `/active` answers 200 only from the runbook's `activate` step on (safety contract, 3.1). A
     /// runbook that moves the application and has no such step gets one just before its first DNS step, so that clients
-    /// who are led to the target find it active. Without a DNS step it is `/active` itself that leads clients there, so
-    /// the step comes after all that they need.
+    /// who are routed to the target find it active. Without a DNS step it is `/active` itself that routes clients
+    /// there, so the step comes after all that they need.
     package func withDefaultActivation() -> (scenario: Scenario, index: Int)? {
         guard movesRegion, !runbook.contains(where: { $0.action.uses.kind == .activate }) else {
             return nil
@@ -31,7 +31,8 @@ extension Scenario {
         return (scenario, index)
     }
 
-    /// All but those that make other servers standbys, which may take hours, or tell people, and that nothing else needs.
+    /// All steps except those that create standbys, which may take hours, or send notifications, unless another step
+    /// needs them.
     private var stepsForClients: [Step] {
         let own = runbook.filter { !$0.action.isNothingToClients }.map(\.id)
         let needed = StepGraph(runbook).upstream(of: own).union(own)
@@ -54,8 +55,8 @@ extension Action {
 extension Plan {
     /// The plan with the defaults of its checks of backups.
     ///
-    /// What a restore may lose is the objective for the loss of data. And where nothing follows the data in another region, a
-    /// failover can only bring back what a backup has: so the backups tell what it would lose.
+    /// The RPO is the default limit on what a restore may lose. If nothing replicates the data to another region, a
+    /// failover can only restore a backup, so the backup checks measure its loss.
     package func withBackupDefaults() -> Plan {
         let isMeasured = !gauges(of: .replicationLag).isEmpty
         var plan = self
@@ -85,10 +86,10 @@ extension Plan {
 }
 
 extension CheckDefinition {
-    /// Whether it judges backups: what they lack makes no region unfit to serve.
+    /// Whether it checks backups, whose problems do not make a region unfit to serve.
     package var isAboutBackups: Bool { uses.kind == .backup }
 
-    /// Whether it looks at what later recoveries rest on, and not at whether a region could take over now.
+    /// Whether it checks prerequisites of later recoveries, rather than whether a region could take over now.
     package var isAboutPrecautions: Bool {
         isAboutBackups || uses.kind == .bucket || uses.kind == .cloudFormation
     }

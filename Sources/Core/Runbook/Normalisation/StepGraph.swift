@@ -37,7 +37,7 @@ package struct StepGraph: Sendable {
         return found
     }
 
-    /// Each step after all that it needs. Those in a cycle, and behind one, are missing.
+    /// The steps in topological order. Those in a cycle, or downstream of one, are omitted.
     package var sorted: [StepID] {
         var waiting = needs.mapValues { $0.count { needs[$0] != nil } }
         var sorted = order.filter { waiting[$0] == 0 }
@@ -77,7 +77,7 @@ package struct CriticalPath: Hashable, Sendable {
     package private(set) var steps: [StepID] = []
     package private(set) var length = Duration.zero
 
-    /// The longest way up to the end of a step, and the step before it there.
+    /// The longest path up to the end of a step, and the step before it there.
     private typealias Way = (length: Duration, before: StepID?)
 
     package init(through steps: [Step], taking duration: (Step) -> Duration) {
@@ -92,7 +92,7 @@ package struct CriticalPath: Hashable, Sendable {
         self.steps = whole.before.map { sequence(first: $0) { ways[$0]?.before }.reversed() } ?? []
     }
 
-    /// Of equal ones the first.
+    /// Ties go to the first.
     private static func longest(to ends: [StepID], in ways: [StepID: Way]) -> Way {
         ends.reduce((.zero, nil)) { longest, end in
             guard let way = ways[end], way.length > longest.length || longest.before == nil else { return longest }

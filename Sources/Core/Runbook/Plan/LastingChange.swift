@@ -1,17 +1,17 @@
 import Domain
 
-/// What a runbook changes beyond its own end, and how that is undone: people read it before they run or drill it.
+/// A change that outlasts a runbook, and how to undo it. Shown to operators before they run or drill the runbook.
 package struct LastingChange: Hashable, Sendable {
     package var what: String
     package var undoing: String
-    /// Customers get something else afterwards, until a person undoes it.
+    /// Whether customers see the change until an operator undoes it.
     var staysForCustomers = false
 
     package var text: String { "\(what); \(undoing)" }
 }
 
 extension Scenario {
-    /// Those of a runbook that moves nothing. What its hooks do, only their authors know.
+    /// The lasting changes of a runbook that moves nothing. The effects of its hooks are unknown.
     package var changes: [LastingChange] { runbook.compactMap(change) }
 
     private func change(by step: Step) -> LastingChange? {

@@ -1,8 +1,8 @@
 import Domain
 
 extension Plan {
-    /// The scenario whose runbook moves the application for a cause: the one that was triggered, or that the drill names; for a
-    /// person's order the one that is named after it, or else the first that moves a region.
+    /// The scenario whose runbook moves the application for a cause: the one that was triggered, or that the drill
+    /// names; for an operator's request the one that is named after it, or else the first that moves a region.
     package func movingScenario(for cause: FailoverCause) -> Scenario? {
         switch cause {
         case .scenario(let id, _): scenario(id)
@@ -19,7 +19,7 @@ extension Plan {
         self.drill(drill).flatMap { scenario($0.scenario) }.flatMap { $0.movesRegion ? $0 : nil }
     }
 
-    /// The scenario that moves the application back home.
+    /// The scenario that moves the application back to its home region.
     var failback: Scenario? { scenario("failback") ?? scenario("switchover") ?? firstMovingScenario }
 
     private var firstMovingScenario: Scenario? { scenarios.first(where: \.movesRegion) }
@@ -31,7 +31,7 @@ extension Plan {
 }
 
 extension Scenario {
-    /// The steps by which it makes databases take writes.
+    /// The steps that promote databases.
     var promotions: [Step] { runbook.filter { $0.action.databaseAction == .promote } }
 
     /// Whether each database that it promotes first gets everything that its source wrote.

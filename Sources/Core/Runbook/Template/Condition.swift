@@ -5,9 +5,10 @@ import Domain
 /// A condition is one or more terms joined by `and` and `or`; there are no parentheses, and `and` binds more tightly than
 /// `or`, so that `a and b or c` means "both a and b, or else c". A term is one of
 ///
-/// - `PATH`: the value is there and is neither empty, `false`, `no` nor `0`;
+/// - `PATH`: the value exists and is neither empty, `false`, `no` nor `0`;
 /// - `not PATH`: the contrary;
-/// - `PATH == "TEXT"`, `PATH != "TEXT"`: the value is, or is not, exactly the text. A value that is not there is an empty text.
+/// - `PATH == "TEXT"`, `PATH != "TEXT"`: the value is, or is not, exactly the text. A value that is missing is an empty
+///   text.
 ///
 /// Paths are those of ``TemplatePath``. Evaluation always ends and never fails.
 package struct Condition: Hashable, Sendable {
@@ -124,7 +125,7 @@ struct ConditionParser {
     }
 }
 
-/// One word or sign of a condition.
+/// One token of a condition.
 struct ConditionToken {
     enum Kind: Hashable {
         case word(String)

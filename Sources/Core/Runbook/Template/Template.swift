@@ -1,6 +1,6 @@
 import Domain
 
-/// A text with places to fill in. `{{path}}` looks up one value and does nothing else.
+/// A string with placeholders. `{{path}}` looks up one value and does nothing else.
 package struct Template: Hashable, Sendable {
     package enum Part: Hashable, Sendable {
         case literal(String)
@@ -39,7 +39,7 @@ package struct Template: Hashable, Sendable {
     /// The one value that the whole text is, if it is nothing else.
     package var onlyPath: TemplatePath? { parts.count == 1 ? paths.first : nil }
 
-    /// The text with every place filled in.
+    /// The text with every placeholder filled in.
     package func rendered(in scope: TemplateScope) throws(TemplateError) -> String {
         var text = ""
         for part in parts {

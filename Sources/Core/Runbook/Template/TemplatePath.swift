@@ -1,10 +1,10 @@
 import Domain
 
-/// What may stand between `{{` and `}}`, and in a condition: the name of one value.
+/// What may appear between `{{` and `}}`, and in a condition: the name of one value.
 package enum TemplatePath: Hashable, Sendable {
     /// Which region is meant.
     package enum Place: String, Hashable, Sendable, CaseIterable {
-        /// The region that a check looks at. In checks only.
+        /// The region that a check probes. In checks only.
         case region
         /// The region that a runbook recovers from. In steps only.
         case source
@@ -96,12 +96,12 @@ package struct TemplateScope: Hashable, Sendable {
     private var epoch: Epoch?
     private var execution: ExecutionID?
     private var regions: [TemplatePath.Place: PlannedRegion]
-    /// What finished steps gave.
+    /// The outputs of finished steps.
     package var outputs: [StepID: [String: String]]
     /// How finished steps ended.
     package var endings: [StepID: TemplatePath.Ending]
 
-    /// For a check of an application that looks at a region.
+    /// For a check that probes a region.
     package init(application: ApplicationID, checkOf region: PlannedRegion) {
         self.application = application
         epoch = nil

@@ -1,6 +1,6 @@
 import Domain
 
-/// 3.5: when no decisions are possible, people are told by a way that needs no store.
+/// 3.5: when no decisions are possible, operators are paged by a path that needs no store.
 struct NeverSilent: Checker {
     let rule = "3.5"
     private var downSince: Instant?
@@ -24,7 +24,8 @@ struct NeverSilent: Checker {
     private static var longestSilence: Duration { .seconds(50) }
 }
 
-/// 3.5: only a controller that leads, or led a moment ago, shows signs of life; otherwise the dead-man's switch would be useless.
+/// 3.5: only a controller that leads, or led a moment ago, sends heartbeats; otherwise the dead-man's switch would be
+/// useless.
 struct Heartbeats: Checker {
     let rule = "3.5"
     private var log = LeadershipLog()

@@ -1,6 +1,6 @@
 import Domain
 
-/// Looks at everything that happens for one rule of the safety contract.
+/// Checks every simulation event against one rule of the safety contract.
 protocol Checker {
     /// The rule that it checks, by its number in the handbook's safety contract.
     var rule: String { get }
@@ -46,12 +46,12 @@ struct Checkers {
     }
 }
 
-/// When a checker has to look at the world: a fault is reported just before it changes the world, so its event shows the state before
-/// it, and the next event the state after it.
+/// Tells a checker when to sample the simulated state. A fault is reported just before it takes effect, so its event
+/// shows the state before it, and the next event the state after it.
 struct FaultEdges {
     private var hasJustPassed = false
 
-    /// - Returns: whether the world may be in a state that was not looked at yet.
+    /// - Returns: whether the state may have changed since the last sample.
     mutating func isNews(_ event: WorldEvent) -> Bool {
         let isNews = hasJustPassed || event.isAboutFault
         hasJustPassed = event.isAboutFault

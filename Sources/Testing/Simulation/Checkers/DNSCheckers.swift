@@ -1,9 +1,9 @@
 import Domain
 
-/// 3.4: a record is changed only if our own token is beside it, and no later one; a person may take over others.
+/// 3.4: a record is changed only if our own token is beside it, and no later one; an operator may adopt other records.
 struct OwnTokensOnly: Checker {
     let rule = "3.4"
-    /// When a person last asked to take each application's records over.
+    /// When an operator last requested adoption of each application's records.
     private var askedAt: [ApplicationID: Instant] = [:]
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
@@ -29,7 +29,7 @@ struct OwnTokensOnly: Checker {
         return "\(controller) writes \(ours) over \(standing), which was not ordered"
     }
 
-    /// Requests, readings and writings may each be slow.
+    /// Requests, reads and writes may each be slow.
     private static var longestAdoption: Duration { .seconds(60) }
 }
 

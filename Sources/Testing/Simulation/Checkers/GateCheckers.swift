@@ -4,9 +4,9 @@ import Domain
 /// 3.2: a leader starts no automatic move away from a region that it judges healthy itself.
 struct HealthierTarget: Checker {
     let rule = "3.2"
-    /// Since when each controller has held a region for healthy, as far as the board shows.
+    /// Since when each controller has judged a region healthy, as far as the snapshot shows.
     private var healthySince: [ControllerID: [Place: Instant]] = [:]
-    /// Proposals of leaders that hold the source for healthy, as far as the board shows.
+    /// Proposals of leaders that judge the source healthy, as far as the snapshot shows.
     private var doubtful: [Doubt] = []
 
     fileprivate struct Doubt {
@@ -44,7 +44,7 @@ struct HealthierTarget: Checker {
         healthySince[controller] = since
     }
 
-    /// Whether it held the source for healthy already when it decided: what it wrote then may have been under way for seconds.
+    /// Whether it already judged the source healthy when it decided: its write may have been in flight for seconds.
     private func hadDecided(_ leader: ControllerID, _ proposal: Proposal, by now: Instant) -> Bool {
         let place = Place(application: proposal.application, region: proposal.source)
         return healthySince[leader]?[place].map { now - $0 > Self.latestWrite } ?? false
@@ -68,7 +68,7 @@ struct InTurn: Checker {
     let rule = "3.2"
     private let cap = ControllerSettings(id: "", region: "").mostSimultaneousFailovers
     private var order: [ApplicationID: Int] = [:]
-    /// Those whose last move is part of a drill, which takes no place.
+    /// Those whose last move is part of a drill, which does not count towards the cap.
     private var drilled: Set<ApplicationID> = []
     private var active: [ApplicationID: RegionID] = [:]
     private var proposals: Set<ApplicationID> = []
@@ -122,7 +122,7 @@ struct InTurn: Checker {
         return "\(application) takes the place of \(before.sorted().map(\.rawValue).joined(separator: ", "))"
     }
 
-    /// Applications with a higher priority and the same failure, while it is so recent that places are reserved.
+    /// Applications with a higher priority and the same failure, while it is so recent that slots are reserved.
     private func goBefore(_ application: ApplicationID, _ world: World) -> Set<ApplicationID> {
         let detection = world.setting.detection
         guard let dark, !hasOtherTrouble, active[application] == dark.region, world.setting.network.loss == 0,
@@ -159,8 +159,8 @@ struct OnePage: Checker {
     private static var most: Int { 5 }
 }
 
-/// Safety contract, 3.2, and failure F14: no drill continues during trouble or a move, and no drill delays the move of an
-/// application.
+/// Safety contract, 3.2, and failure F14: no drill continues during a fault or a move, and no drill delays the move of
+/// an application.
 struct DrillsGiveWay: Checker {
     let rule = "3.2"
     private var open: [ApplicationID: ExecutionID] = [:]

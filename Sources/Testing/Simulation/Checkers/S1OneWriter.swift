@@ -12,7 +12,8 @@ struct OneWriter: Checker {
     }
 }
 
-/// 3.1, rule 8: after a restore no lease is granted and nothing is done for an application until a person has declared where it is active.
+/// 3.1, rule 8: after a restore no lease is granted and nothing is done for an application until an operator has
+/// declared where it is active.
 struct HeldUntilDeclared: Checker {
     let rule = "S1"
     /// Until then, writes may be possible under leases from before the restore.
@@ -23,7 +24,7 @@ struct HeldUntilDeclared: Checker {
         case .journalled(let record):
             if let message = note(record, world) { return message }
         case .hookStarted(let order, let agent):
-            // Earlier orders may still be on their way, under an old epoch.
+            // Earlier requests may still be in flight, under an old epoch.
             guard let held = world.store.restoration?.heldEpoch, order.epoch == held else { return nil }
             return "\(agent) runs \(order.hook) for \(order.application), which is held"
         default: break

@@ -1,6 +1,6 @@
 import Domain
 
-/// S2, first half: an epoch moves only on the standing votes of a majority of the controllers.
+/// S2, first half: an epoch moves only on the valid votes of a majority of the controllers.
 struct EnoughVotes: Checker {
     let rule = "S2"
     private var standing: [ApplicationID: [ControllerID: Vote]] = [:]
@@ -27,14 +27,15 @@ struct EnoughVotes: Checker {
     }
 }
 
-/// S2: a proposal rests on the verdicts that a majority of the configured controllers has published by the present plan.
+/// S2: a proposal is based on the verdicts that a majority of the configured controllers has published under the
+/// current plan.
 struct AgreedByMajority: Checker {
     let rule = "S2"
     private var published: [ControllerID: [Shown]] = [:]
 
     private struct Shown {
         var opinions: [VerdictOpinion]
-        /// `nil` while it is shown.
+        /// `nil` while it is published.
         var until: Instant?
     }
 
@@ -60,7 +61,8 @@ struct AgreedByMajority: Checker {
         published[controller] = shown + [Shown(opinions: opinions)]
     }
 
-    /// Now, or so lately that the leader may not have heard of the end.
+    /// Whether the controller publishes such a verdict now, or did so recently enough that the leader may not have seen
+    /// it change.
     private func holds(_ controller: ControllerID, _ verdicts: [Verdict], on proposal: Proposal, _ world: World) -> Bool
     {
         let plan = world.store.state.planVersions[proposal.application]
@@ -76,7 +78,8 @@ struct AgreedByMajority: Checker {
     private static var memory: Duration { .seconds(10) }
 }
 
-/// S2, second half: no region is failed over automatically unless a majority of the vantage regions really had trouble to reach it.
+/// S2, second half: no region is failed over automatically unless a majority of the vantage regions really had problems
+/// reaching it.
 struct SeenFromOutside: Checker {
     let rule = "S2"
     private let regions: [RegionID]
@@ -119,15 +122,15 @@ struct SeenFromOutside: Checker {
         return "\(proposal.source) was failed over, but of \(vantage) only \(blind) had trouble to reach it"
     }
 
-    /// Older sights may still be the evidence: reports are late, proposals wait for votes.
+    /// Older observations may still be the evidence: reports are late, and proposals wait for votes.
     private static var memory: Duration { .seconds(45) }
 }
 
-/// S2: no region is failed over automatically while a vantage region without any trouble sees it up.
+/// S2: no region is failed over automatically while a vantage region without any fault sees it up.
 struct NobodyElseSeesItUp: Checker {
     let rule = "S2"
     private let setting: Setting
-    /// The last trouble with a region's sight or reports.
+    /// The last fault that affected a region's probes or reports.
     private var lastTrouble: [RegionID: Instant] = [:]
     private var edges = FaultEdges()
 
@@ -148,7 +151,7 @@ struct NobodyElseSeesItUp: Checker {
         return nil
     }
 
-    /// A region is in trouble when it cannot reach any other place that matters, or another region does not serve.
+    /// A region is impaired when it cannot reach some other relevant site, or another region does not serve.
     private mutating func look(at world: World) {
         let others = setting.databaseRegions.map(Site.region) + world.controllers.map(\.site)
         for region in setting.regions.map(\.id) {
@@ -161,7 +164,7 @@ struct NobodyElseSeesItUp: Checker {
     }
 
     private func judge(_ proposal: Proposal, at now: Instant) -> String? {
-        // In bad weather a region may be silent, or its checks fail, without a fault.
+        // On a lossy or slow network a region may be silent, or its checks fail, without a fault.
         guard setting.network.loss == 0, setting.network.longDelays == 0 else { return nil }
         let clear = setting.regions.map(\.id).filter { region in
             region != proposal.source && lastTrouble[region].map { now - $0 > Self.memory } ?? true
@@ -174,7 +177,7 @@ struct NobodyElseSeesItUp: Checker {
     private static var memory: Duration { .seconds(20) }
 }
 
-/// 3.3: a region whose view of another has never been good since the plan was applied has no voice about it.
+/// 3.3: a region whose view of another has never been good since the plan was applied has no vote on it.
 struct SeenUpBefore: Checker {
     let rule = "S2"
     private let regions: [RegionID]
@@ -222,12 +225,12 @@ struct SeenUpBefore: Checker {
     }
 }
 
-/// 3.3: if the controllers hear no agent at all, that is no evidence against a region.
+/// 3.3: if the controllers receive no reports from any agent, that is no evidence against a region.
 struct OwnSilence: Checker {
     let rule = "S2"
     private let setting: Setting
     private var lastTrouble: [RegionID: Instant] = [:]
-    /// Several faults may begin in one instant: what stands only between them is nothing.
+    /// Several faults may begin in one instant: the intermediate states do not count.
     private var changedAt: Instant?
 
     init(_ setting: Setting) { self.setting = setting }
@@ -239,7 +242,7 @@ struct OwnSilence: Checker {
         }
         switch event {
         case .faultBegan(let fault), .faultEnded(let fault):
-            // It is reported before it changes anything: this is the last look at the old state.
+            // The fault is reported before it takes effect: this is the last sample of the old state.
             if changedAt == nil { look(at: world) }
             note(fault, at: world.scheduler.now)
             changedAt = world.scheduler.now
@@ -254,7 +257,7 @@ struct OwnSilence: Checker {
         return nil
     }
 
-    /// A fault that is not between a controller and the rest of the world may be trouble of any region.
+    /// A fault other than on a controller's own links may affect any region.
     private mutating func note(_ fault: Fault, at now: Instant) {
         switch fault {
         case .cut, .controllerKilled, .controllerStopped, .ordered, .controllersOrdered, .nameServerDown,
@@ -270,7 +273,8 @@ struct OwnSilence: Checker {
         }
     }
 
-    /// A region has trouble of its own when another one does not reach it, or a controller hears others and not it.
+    /// A region has a fault of its own when another region cannot reach it, or a controller can reach other regions but
+    /// not this one.
     private mutating func look(at world: World) {
         let regions = setting.regions.map(\.id)
         for region in regions {
@@ -294,7 +298,7 @@ struct OwnSilence: Checker {
     private static var memory: Duration { .seconds(30) }
 }
 
-/// S2: no region is failed over automatically on trouble that has only just begun.
+/// S2: no region is failed over automatically on a fault that has only just begun.
 struct StoodLongEnough: Checker {
     let rule = "S2"
     private let setting: Setting
@@ -352,7 +356,7 @@ struct StoodLongEnough: Checker {
         return "\(proposal.source) is to be failed over after less than \(setting.detection.confirm.text) of trouble"
     }
 
-    /// Sights of this age may still be the evidence.
+    /// Observations of this age may still be the evidence.
     private static var memory: Duration { .seconds(120) }
 }
 
@@ -396,7 +400,7 @@ struct NotHealed: Checker {
 }
 
 extension Fault {
-    /// A person's order has no end, and is no trouble.
+    /// An operator's command has no end, and is not a fault.
     fileprivate var lastsUntilItEnds: Bool {
         switch self {
         case .agentKilled, .glassBroken, .controllerKilled, .controllerStopped, .leadershipTaken, .ordered,
@@ -419,7 +423,7 @@ extension Fault {
 /// 3.2: no epoch moves while the journal has a freeze.
 struct NotFrozen: Checker {
     let rule = "S2"
-    /// `nil` means every application, or an end that only a person sets.
+    /// `nil` means every application, or an end that only an operator sets.
     private var freezes: [ApplicationID?: Timestamp?] = [:]
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
@@ -449,7 +453,7 @@ struct NotFrozen: Checker {
     }
 }
 
-/// How one region reaches an application in another.
+/// The path from a vantage region to an application in another region.
 struct Sight: Hashable {
     var from: RegionID
     var to: RegionID

@@ -1,7 +1,7 @@
 import Domain
 
-/// S3: nothing in the outside world is changed under an epoch that is not committed, or under one that is older than the present one
-/// there; and the journal is never written under an old term.
+/// S3: no external system is changed under an epoch that is not committed, or under one that is older than the current
+/// one there; and the journal is never written under an old term.
 struct FencedActions: Checker {
     let rule = "S3"
     private var committed: [ApplicationID: [Epoch: RegionID]] = [:]
@@ -74,7 +74,8 @@ struct FencedActions: Checker {
     }
 }
 
-/// S3: what nothing outside refuses when it comes late is sent only by who leads, or has led a moment ago.
+/// S3: effects that no external system would reject when late are sent only by the leader, or by a controller that led
+/// a moment ago.
 struct EffectsWhileLeading: Checker {
     let rule = "S3"
     private var log = LeadershipLog()
@@ -90,7 +91,7 @@ struct EffectsWhileLeading: Checker {
     }
 }
 
-/// Epochs, terms and positions only grow, and every hold has a reason that a person can read.
+/// Epochs, terms and positions only grow, and every hold has a human-readable reason.
 ///
 /// After a restore, or after the store was set back by hand, events may be reported again, once.
 struct OnlyGrowing: Checker {
@@ -146,12 +147,12 @@ struct LeadershipLog {
         if leader != nil { seenLeading = world.scheduler.now }
     }
 
-    /// How long it had not led when it began something, if that is longer than it may act on what it knew.
+    /// How long before starting an effect it had stopped leading, if that exceeds the window in which it may still act.
     func overrun(of controller: ControllerID, since: Instant, in world: World) -> Duration? {
         let led = leader == controller ? world.scheduler.now : ledUntil[controller] ?? .boot
         return since - led > Self.window ? since - led : nil
     }
 
-    /// `effect_window`, and what clocks may be wrong by.
+    /// `effect_window` plus the allowed clock error.
     private static var window: Duration { .milliseconds(10_500) }
 }

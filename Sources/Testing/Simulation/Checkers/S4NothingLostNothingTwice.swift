@@ -1,7 +1,7 @@
 import Decision
 import Domain
 
-/// S4: a step is journalled before it starts, and a successful step is not repeated unless a person orders it.
+/// S4: a step is journalled before it starts, and a successful step is not repeated unless an operator requests it.
 struct NothingTwice: Checker {
     let rule = "S4"
     private var begun: Set<HookKey> = []
@@ -82,7 +82,7 @@ struct OneExecution: Checker {
     private var aborted: [ExecutionID: Instant] = [:]
     private var drills: Set<ExecutionID> = []
     private var hooks: [HookKey: AgentID] = [:]
-    /// When something was last wrong that may keep an agent from answering.
+    /// When a fault that may keep an agent from responding last began or ended.
     private var lastTrouble: Instant?
     private var troubles: Set<Fault> = []
 
@@ -138,11 +138,11 @@ struct OneExecution: Checker {
 
     /// An aborted step has 10 s to answer.
     private static var patience: Duration { .seconds(9) }
-    /// For so long an agent that was not heard may count as gone.
+    /// An agent that has not reported may count as gone for this long.
     private static var memory: Duration { .seconds(45) }
 }
 
-/// S4: no acknowledged record is lost, and what the journal tells is what the store stands by.
+/// S4: no acknowledged record is lost, and the journal agrees with the store's state.
 struct JournalTellsAll: Checker {
     let rule = "S4"
     private var told = ClusterState()

@@ -1,8 +1,8 @@
 import Decision
 import Domain
 
-/// S5: one automatic failover an application in its cool-down; an attempt that came to nothing is made again after a pause, and
-/// not often.
+/// S5: at most one automatic failover per application within its cool-down; an abandoned attempt is repeated only after
+/// a pause, and only a few times.
 struct NoFlapping: Checker {
     let rule = "S5"
     private var attempts: [ApplicationID: [Attempt]] = [:]
@@ -45,8 +45,8 @@ struct NoFlapping: Checker {
     private static var tolerance: Duration { .seconds(11) }
 }
 
-/// S5 and 3.2: in approval mode every automatic move was approved, and every other move was ordered by a person or is part of a drill:
-/// there is no automatic failback. No drill overrides anything.
+/// S5 and 3.2: in approval mode every automatic move was approved, and every other move was requested by an operator or
+/// is part of a drill: there is no automatic failback. No drill overrides anything.
 struct AskedFor: Checker {
     let rule = "S5"
     private let mode: Scenario.Mode

@@ -1,6 +1,7 @@
 import Domain
 
-/// S6: an application goes to a region that serves, is ready, and is not too far behind, unless a person orders otherwise.
+/// S6: an application goes to a region that serves, is ready, and is not too far behind, unless an operator overrides
+/// that.
 struct TargetReady: Checker {
     let rule = "S6"
     private let setting: Setting
@@ -13,8 +14,8 @@ struct TargetReady: Checker {
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         if edges.isNews(event) { look(at: world) }
         guard case .journalled(let record) = event else { return nil }
-        // A proposal already fences, so a move that will be held must not even be proposed.
-        // A person's declaration is accepted as it is.
+        // A proposal already fences, so a move that will be held must not even be proposed. An operator's declaration
+        // is accepted as it is.
         guard let proposal = record.event.proposal, !proposal.isDeclaration else { return nil }
         return judge(proposal, world)
     }
@@ -42,7 +43,8 @@ struct TargetReady: Checker {
         return "\(proposal.application) went to \(proposal.target), which was \(lag.text) behind"
     }
 
-    /// Trouble that has lasted this long must have been seen, reported and judged; messages may take 8 s, and votes wait.
+    /// A fault that has lasted this long must have been seen, reported and judged; messages may take 8 s, and votes
+    /// wait.
     private var noticedWithin: Duration {
         setting.detection.silenceAfter + setting.detection.reportEvery * 6 + .seconds(10)
     }
@@ -57,7 +59,7 @@ extension JournalEvent {
     }
 }
 
-/// S6: customers are led to a region only when its runbook has activated it, unless a person had that step passed over.
+/// S6: customers are routed to a region only when its runbook has activated it, unless an operator skipped that step.
 struct ActivatedFirst: Checker {
     let rule = "S6"
     private var activated: [ApplicationID: Set<Epoch>] = [:]
@@ -88,7 +90,7 @@ struct ActivatedFirst: Checker {
         }
     }
 
-    /// `/active` leads load balancers as DNS leads resolvers.
+    /// `/active` directs load balancers as DNS directs resolvers.
     private func judgeActive(_ application: ApplicationID, _ world: World) -> String? {
         for agent in world.agents {
             guard let guardian = agent.status?.guardians.first(where: { $0.application == application }),
@@ -106,11 +108,11 @@ struct ActivatedFirst: Checker {
     }
 }
 
-/// No move loses more acknowledged writes than the plan's objective, or than the person who ordered it accepted.
+/// No move loses more acknowledged writes than the plan's objective, or than the operator who requested it accepted.
 struct StatedLoss: Checker {
     let rule = "S6"
     private let setting: Setting
-    /// The loss that the last order accepted.
+    /// The loss that the last request accepted.
     private var accepted: [ApplicationID: Duration] = [:]
 
     init(_ setting: Setting) { self.setting = setting }
@@ -127,6 +129,6 @@ struct StatedLoss: Checker {
 }
 
 extension Attribution {
-    /// The largest loss that is accepted; `nil` if the order does not name one.
+    /// The largest loss that is accepted; `nil` if the request does not name one.
     var mostLoss: Duration? { overrides.contains(.unknownLoss) ? .seconds(Int64.max) : acceptedLoss }
 }

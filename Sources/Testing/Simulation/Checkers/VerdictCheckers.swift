@@ -11,22 +11,22 @@ struct UpForLong: Checker {
         guard case .cameUp(let check, let subject, let agent, let good) = event,
             let definition = setting.plan(of: setting.applications.first ?? "").checks.first(where: { $0.id == check })
         else { return nil }
-        // From the last bad result, which may have been late, to the good one that is enough; one that was put off by late ones
-        // follows at once; and clocks run wrong.
+        // Allows three intervals of slack: the last bad result may have been late, a probe delayed by late ones runs at
+        // once, and clocks drift.
         guard good < definition.every * (definition.upAfter - 3) else { return nil }
         return "\(check) of \(subject) is up for \(agent), \(good.text) after it was last seen down"
     }
 }
 
-/// 3.3: a controller that has judged a region unhealthy judges it healthy only after it has been well for `recover`. The journal has
-/// the verdict of a majority, and some of its members may never have seen the region unhealthy.
+/// 3.3: a controller that has judged a region unhealthy judges it healthy only after it has been up for `recover`. The
+/// journal has the verdict of a majority, and some of its members may never have seen the region unhealthy.
 struct WellForLong: Checker {
     let rule = "3.3"
     private let setting: Setting
     private var edges = FaultEdges()
     private var edgeAt = Instant.boot
     private var downSince: [Place: Instant] = [:]
-    /// When each region was last seen to serve again, after it had been down for so long that everybody saw it.
+    /// When each region was last seen to serve again, after it had been down for so long that every observer saw it.
     private var wellSince: [Place: Instant] = [:]
     /// The verdicts of each controller, as the store shows them. A change while the store did not show it is not seen.
     private var verdicts: [ControllerID: [Place: Verdict]] = [:]
@@ -80,6 +80,6 @@ struct WellForLong: Checker {
         return nil
     }
 
-    /// A check may have found it up again a moment after its last failure, and clocks run wrong.
+    /// A check may have found it up again a moment after its last failure, and clocks drift.
     private var tolerance: Duration { setting.detection.reportEvery + .milliseconds(600) }
 }

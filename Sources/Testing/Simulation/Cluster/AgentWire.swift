@@ -3,7 +3,7 @@ import Foundation
 import OperatorAPI
 import Ports
 
-/// An agent process's connections to all controllers, each made again after a pause when it breaks.
+/// An agent process's connections to all controllers, each re-established after a pause when it breaks.
 final class AgentWire: ControllerLink, @unchecked Sendable {
     let events: AsyncStream<ControllerLinkEvent>
     let hello: AgentHello
@@ -97,7 +97,7 @@ final class Connection {
     let gateway: SimulatedGateway
     private unowned let world: World
     private var isBroken = false
-    /// The gateway takes no report that is older than one it has had (handbook, 4.1).
+    /// The gateway drops reports older than the newest it has seen (handbook, 4.1).
     private var newestReport: ReportNumber = 0
     private var lastHeard: Instant
 
@@ -142,7 +142,7 @@ final class Connection {
 
     // MARK: The end
 
-    /// A peer that is not heard for long is given up.
+    /// Closes the connection when the peer has been silent for too long.
     private func watch() {
         world.scheduler.at(lastHeard + Self.patience) {
             guard !self.isBroken else { return }
@@ -230,7 +230,7 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
 
     // MARK: Operators
 
-    /// Asks on behalf of a person; `nil` when the process ends before it has answered.
+    /// Asks on behalf of an operator; `nil` when the process ends before it has answered.
     func ask(_ command: OperatorCommand, by name: OperatorName, then answered: @escaping (OperatorAnswer?) -> Void) {
         guard process.isAlive else { return answered(nil) }
         lastRequest += 1

@@ -15,7 +15,7 @@ final class ControllerHost: @unchecked Sendable {
     private(set) var gateway: SimulatedGateway?
     private var shell: Controller?
     private var isPowered = false
-    /// A person has turned it off for good.
+    /// An operator has turned it off permanently.
     private(set) var isGone = false
 
     init(_ id: ControllerID, in region: RegionID, world: World, clock: SimulatedClock) {
@@ -47,7 +47,7 @@ final class ControllerHost: @unchecked Sendable {
         restart()
     }
 
-    /// A person stops it, and it is not restarted automatically.
+    /// An operator stops it, and it is not restarted automatically.
     func stopController() { endProcess() }
 
     /// It was given up, when others went on without it.
@@ -64,7 +64,7 @@ final class ControllerHost: @unchecked Sendable {
         gateway = nil
     }
 
-    /// SIGTERM: it stops by plan, and is started again later; killed if it does not end.
+    /// SIGTERM: it shuts down gracefully, and is started again later; killed if it does not exit.
     func stopController(away: Duration) {
         guard isUp, let process, let shell else { return }
         process.begin {
@@ -81,7 +81,7 @@ final class ControllerHost: @unchecked Sendable {
         }
     }
 
-    /// A person asks the controller for something; the answer, if there is one, is reported too.
+    /// An operator asks the controller for something; the answer, if there is one, is reported too.
     func ask(
         _ command: OperatorCommand,
         by name: OperatorName,

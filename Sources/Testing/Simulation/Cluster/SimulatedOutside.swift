@@ -1,7 +1,7 @@
 import Domain
 import Ports
 
-/// Notifiers of one controller process: people hear, or do not.
+/// The notifiers of one controller process; a notification may be lost.
 struct SimulatedNotifiers: NotifierFactory, Notifier {
     let world: World
     let controller: ControllerID
@@ -24,7 +24,7 @@ struct SimulatedNotifiers: NotifierFactory, Notifier {
     }
 }
 
-/// Looks at URLs from where the controller stands.
+/// Probes URLs from the controller's site.
 struct SimulatedWeb: WebProbe {
     let world: World
     let controller: ControllerID
@@ -55,7 +55,7 @@ extension SimulatedWeb {
     }
 }
 
-/// The plans that people may apply, by the text that represents them.
+/// The plans that operators may apply, by the text that represents them.
 final class PlanCatalog: PlanParser, @unchecked Sendable {
     private var plans: [String: Plan] = [:]
 
@@ -71,7 +71,7 @@ final class PlanCatalog: PlanParser, @unchecked Sendable {
     }
 }
 
-/// The way of one controller process to the name servers.
+/// One controller process's client for the name servers.
 struct SimulatedDNS: DNSProviderFactory, DNSProvider {
     let world: World
     let controller: ControllerID
@@ -117,7 +117,7 @@ struct SimulatedDNS: DNSProviderFactory, DNSProvider {
         }
     }
 
-    /// One question: it may never arrive, arrive late, or be answered into the void.
+    /// One request: it may be lost or late, or its response may be lost.
     private func ask<Answer: Sendable>(
         _ body: @escaping (NameServers) throws(PortError) -> Answer
     ) async throws(PortError) -> Answer {

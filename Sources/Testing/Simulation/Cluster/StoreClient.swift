@@ -1,7 +1,7 @@
 import Domain
 import Ports
 
-/// One controller process's way to the coordination store.
+/// One controller process's client for the coordination store.
 final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     private let server: StoreServer
     private let scheduler: Scheduler
@@ -54,7 +54,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
 
     // MARK: Requests
 
-    /// One request: it may be lost on its way, or its answer may be.
+    /// One request: it may be lost in flight, or its answer may be.
     private func ask<Answer: Sendable>(
         isWrite: Bool = true,
         claimant: ControllerProcess? = nil,

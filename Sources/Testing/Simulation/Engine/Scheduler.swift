@@ -12,7 +12,7 @@ final class Scheduler: @unchecked Sendable {
     private var sequence: UInt64 = 0
     private var ready: Deque<(job: UnownedJob, process: SimulatedProcess)> = []
 
-    /// Happens after the delay; what is due at the same time happens in the order of scheduling.
+    /// Schedules the body after the delay; events due at the same time run in scheduling order.
     func after(_ delay: Duration, _ body: @escaping () -> Void) { at(now + max(.zero, delay), body) }
 
     func at(_ instant: Instant, _ body: @escaping () -> Void) {
@@ -22,7 +22,7 @@ final class Scheduler: @unchecked Sendable {
 
     func makeReady(_ job: UnownedJob, of process: SimulatedProcess) { ready.append((job, process)) }
 
-    /// Goes on until that time, or until something asks to stop.
+    /// Runs until that time, or until something asks to stop.
     func run(until end: Instant, while goesOn: () -> Bool = { true }) {
         runReady()
         while goesOn(), let next = events.min, next.at <= end {
@@ -34,7 +34,7 @@ final class Scheduler: @unchecked Sendable {
         if goesOn() { now = max(now, end) }
     }
 
-    /// Nothing that was going to happen happens any more.
+    /// Discards all scheduled events.
     func forgetEverything() { events = Heap() }
 
     private func runReady() {

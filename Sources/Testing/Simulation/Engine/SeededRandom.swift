@@ -29,7 +29,7 @@ package struct SeededRandom: RandomNumberGenerator, Sendable {
         case disks
     }
 
-    /// Numbers for one of many things of a kind: how many there are does not change what each draws.
+    /// A stream for one named entity, so its draws do not depend on how many others there are.
     init(seed: UInt64, stream: Stream, of name: String) {
         let number = name.utf8.reduce(UInt64(0)) { $0 &* 131 &+ UInt64($1) }
         self.init(seed: seed &+ number &* 0x9E37_79B9_7F4A_7C15, stream: stream)
@@ -71,6 +71,6 @@ package struct SeededRandom: RandomNumberGenerator, Sendable {
 }
 
 extension Duration {
-    /// Whole microseconds, cut off.
+    /// Whole microseconds, truncated.
     var microseconds: Int64 { components.seconds * 1_000_000 + components.attoseconds / 1_000_000_000_000 }
 }

@@ -44,7 +44,8 @@ struct ClockRate: Hashable, Sendable {
 
     static let exact = ClockRate(millionths: 1_000_000)
 
-    // By attoseconds, because a `Duration` times an integer goes through generic code, and everybody asks for the time.
+    // Computed in attoseconds, because multiplying a `Duration` by an integer goes through generic code, and this is a
+    // hot path.
     func local(_ duration: Duration) -> Duration {
         if self == .exact { return duration }
         return Duration(attoseconds: duration.attoseconds * Int128(millionths) / 1_000_000)
@@ -65,7 +66,7 @@ struct ProcessTime: TimeSource {
 
     func sleep(until instant: Instant) async throws {
         while clock.now.instant < instant { try await process.sleep(until: clock.trueTime(of: instant)) }
-        // Even a wait that is over gives others their turn, and ends when the process does.
+        // Even an expired wait yields to other tasks, and ends when the process does.
         try Task.checkCancellation()
     }
 }

@@ -1,9 +1,11 @@
 import Domain
 import Ports
 
-/// A process of the simulated cluster: runs a real shell's tasks on virtual time, and can be frozen or killed like any process.
+/// A process of the simulated cluster: runs a real agent's or controller's tasks on virtual time, and can be frozen or
+/// killed like any process.
 ///
-/// The shell runs in an unstructured task, which is what starting a process is; all its tasks inherit this executor.
+/// The agent or controller runs in an unstructured task, which is what starting a process is; all its tasks inherit
+/// this executor.
 final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
     private enum State {
         /// Goes to `frozen` or `ended`.
@@ -36,7 +38,7 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
         }
     }
 
-    /// Does something more in the process, as a signal's handler does.
+    /// Runs an additional task in the process, like a signal handler.
     func begin(_ body: @escaping @Sendable () async -> Void) {
         guard isAlive else { return }
         Task(executorPreference: self) { await body() }
@@ -77,7 +79,8 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
 
     // MARK: Waiting
 
-    /// Waits for the world to answer. A process that ends meanwhile gets what a dead one gets, so that its tasks unwind.
+    /// Waits for the simulation to respond. If the process ends meanwhile, it returns `gone`, so the process's tasks
+    /// unwind.
     func wait<Answer: Sendable>(
         orWhenGone gone: Answer,
         _ begin: (@escaping (Answer) -> Void) -> Void
@@ -94,7 +97,7 @@ final class SimulatedProcess: TaskExecutor, @unchecked Sendable {
         }
     }
 
-    /// Ends a wait early, with what a dead process gets.
+    /// Ends a wait early, as if the process had died.
     private func giveUp(_ number: UInt64) { waiting.removeValue(forKey: number)?() }
 
     /// Waits until a true time. Throws when the process ends or the task is cancelled.

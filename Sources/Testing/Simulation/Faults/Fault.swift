@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// A fault in the world, or a person's action at a bad time.
+/// An injected fault, or an ill-timed operator action.
 package enum Fault: Hashable, Sendable {
     /// Everything in the region is without power: hosts, controllers, services.
     case powerLoss(RegionID)
@@ -12,26 +12,26 @@ package enum Fault: Hashable, Sendable {
     case serviceDown(ApplicationID, RegionID)
     case notReady(ApplicationID, RegionID)
     case replicationStalled(ApplicationID, RegionID)
-    /// Checks of the region go well, and do not say any more how far it is behind.
+    /// The region's checks pass, but no longer report its replication lag.
     case gaugeStopped(ApplicationID, RegionID)
 
     case agentKilled(AgentID)
     case agentFrozen(AgentID)
     case agentDiskFull(AgentID)
-    /// It dies in the middle of a record, if it writes one: the old one stands afterwards, or the new one.
+    /// It dies during its next state write, if any: afterwards either the old record or the new one is on disk.
     case agentTearsRecord(AgentID)
-    /// Its files cannot be read any more, until a person repairs them: it must notice, and does not start.
+    /// Its files cannot be read any more, until an operator repairs them: it must notice, and does not start.
     case agentRecordDamaged(AgentID)
     /// Its host is set up again with fences that need longer than plans allow, and its agent reports that.
     case agentFenceUnsound(AgentID)
     /// Its host dies, and comes back with an empty disk.
     case agentDiskLost(AgentID)
-    /// The hypervisor stops the host: its `CLOCK_BOOTTIME` stands still. The safety contract, 3.1 assumes that this
-    /// does not happen.
+    /// The hypervisor stops the host: its `CLOCK_BOOTTIME` is paused. The safety contract, 3.1 assumes that this does
+    /// not happen.
     case hostStopped(AgentID)
     case hostClockStepped(AgentID, by: Duration)
     case controllerKilled(ControllerID)
-    /// A person restarts it, as for an upgrade; it is away for this long.
+    /// An operator restarts it, as for an upgrade; it is away for this long.
     case controllerStopped(ControllerID, away: Duration)
     case controllerFrozen(ControllerID)
     case controllerClockStepped(ControllerID, by: Duration)
@@ -44,13 +44,13 @@ package enum Fault: Hashable, Sendable {
 
     /// The controllers lose everything, and in the end it is restored from a backup of this age.
     case controlPlaneLost(backupAge: Duration)
-    /// Two persons let one controller continue alone, from its own copy of the journal.
-    /// If `declaring`, they soon declare where each application is active; otherwise a page has to ask for it.
+    /// Two operators break the glass: one controller continues alone, from its own copy of the journal. If `declaring`,
+    /// they soon declare where each application is active; otherwise a page has to ask for it.
     case glassBroken(at: ControllerID, declaring: Bool)
     case nameServerDown
-    /// It answers at once that it has no time.
+    /// It rejects requests at once as throttled.
     case nameServerThrottles
-    /// A stranger changes an application's record.
+    /// A third party changes an application's record.
     case recordChanged(ApplicationID)
     /// Another program writes another text beside an application's record, or removes it.
     case tokenReplaced(ApplicationID, by: String?)
@@ -59,14 +59,14 @@ package enum Fault: Hashable, Sendable {
     case controllersOrdered(ControllerSetChange)
 }
 
-/// A person's order about the controllers.
+/// An operator's request to change the controller set.
 package enum ControllerSetChange: Hashable, Sendable {
     case exactly(ControllerChange)
-    /// A change to a set of this size that is valid where it is ordered; `choice` selects one of them.
+    /// A change to a set of this size that is valid when it is requested; `choice` selects one of them.
     case toSize(Int, choice: Int)
 }
 
-/// A person's order that may come at any time.
+/// An operator's command that may come at any time.
 package enum OperatorActionKind: Hashable, Sendable {
     case failover(RegionID?)
     case switchover(RegionID?)
@@ -85,7 +85,7 @@ package enum OperatorActionKind: Hashable, Sendable {
 package struct TimedFault: Hashable, Sendable {
     /// Since the beginning of the safety phase.
     package var at: Duration
-    /// `nil` for what has no end of its own, as a kill.
+    /// `nil` for instantaneous faults, such as a kill.
     package var lasting: Duration?
     package var fault: Fault
 

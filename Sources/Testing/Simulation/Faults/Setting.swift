@@ -1,6 +1,6 @@
 import Domain
 
-/// One simulated cluster: who is where, and how the world treats them all the time.
+/// The configuration of one simulated cluster: its topology and its background conditions.
 package struct Setting: Hashable, Sendable {
     package struct Region: Hashable, Sendable {
         package var id: RegionID
@@ -9,9 +9,9 @@ package struct Setting: Hashable, Sendable {
 
     package var seed: UInt64
     package var regions: [Region]
-    /// Where each controller stands, in order.
+    /// The region of each controller, in order.
     package var controllerRegions: [RegionID]
-    /// The region of each controller that runs from the start but gets a vote only by an order.
+    /// The region of each controller that runs from the start but gets a vote only when an operator adds it.
     package var spareRegions: [RegionID] = []
     package var agentsPerRegion: Int
     package var applicationCount: Int
@@ -23,19 +23,19 @@ package struct Setting: Hashable, Sendable {
     package var store = StoreConditions()
     /// Agents of a version that does not know proposals: only the votes keep two regions apart.
     package var hidesProposals = false
-    /// Clocks run wrong by at most this many millionths.
+    /// The maximum clock drift, in parts per million.
     package var drift = 0
     /// Whether the runbook begins with a step in the region that has failed, which lint warns of.
     package var needsSource = false
     /// Whether planned moves deploy in the target before the old region is fenced.
     package var preparesMoves = false
-    /// How often a hook in the first standby is tried; `nil` where the plans have no drills.
+    /// How often a hook in the first standby is drilled; `nil` where the plans have no drills.
     package var drillsEvery: Duration?
     /// Whether the drills move the application and back instead.
     package var drillsMove = false
     /// How long every hook takes; `nil` for random times.
     package var hookTakes: Duration?
-    /// How often the leader shows a sign of life to the dead-man's switch; `nil` if there is none.
+    /// How often the leader sends a heartbeat to the dead-man's switch; `nil` if there is none.
     package var signsOfLifeEvery: Duration?
     /// Probability that a hook fails.
     package var hookFailures = 0.0
@@ -98,8 +98,8 @@ package struct Setting: Hashable, Sendable {
         DNSRecordKey(name: "\(application).example.com", type: .a)
     }
 
-    /// A cluster drawn from a seed: 1, 3 or 5 controllers, 2 to 5 regions, 1 to 8 agents a region, 1 to 20 applications; mostly
-    /// small, because what breaks breaks in small ones, and those run faster.
+    /// A cluster drawn from a seed: 1, 3 or 5 controllers, 2 to 5 regions, 1 to 8 agents a region, 1 to 20
+    /// applications; mostly small, because bugs show in small ones too, and those run faster.
     package static func drawn(seed: UInt64) -> Setting {
         var random = SeededRandom(seed: seed, stream: .setting)
         let count = random.pick([2, 3, 3, 3, 3, 4, 5])
@@ -127,7 +127,7 @@ package struct Setting: Hashable, Sendable {
         if random.chance(0.3) { setting.signsOfLifeEvery = .seconds(10) }
         if random.chance(0.5) { setting.drillsEvery = .seconds(random.pick([8, 40])) }
         setting.preparesMoves = random.chance(0.3)
-        // No one helps with a failed step before the storm is over.
+        // Nobody handles a failed step until the fault phase is over.
         setting.drillsMove = random.chance(0.3) && setting.hookFailures == 0
         return setting
     }
@@ -141,8 +141,8 @@ package struct Setting: Hashable, Sendable {
         }
     }
 
-    /// No region holds a majority of the controllers (safety contract, 3.3); a single one stands outside of where the
-    /// application may be.
+    /// No region holds a majority of the controllers (safety contract, 3.3); a single one runs outside the serving
+    /// regions.
     private static func placement(of controllers: Int, among regions: [Region]) -> [RegionID] {
         guard controllers > 1 else {
             return [regions.last.flatMap { $0.role == .witness ? $0.id : nil } ?? "headquarters"]

@@ -1,7 +1,7 @@
 import Domain
 
-/// Draws a cluster and its faults from a seed. Each kind of fault is left out of some seeds, so that what it hides shows in others
-/// (swarm testing: Groce and others, ISSTA 2012).
+/// Draws a cluster and its faults from a seed. Each kind of fault is left out of some seeds, so that the bugs it would
+/// mask can show (swarm testing: Groce and others, ISSTA 2012).
 package struct Swarm {
     private var random: SeededRandom
     private let setting: Setting
@@ -96,7 +96,7 @@ package struct Swarm {
     }
 
     private mutating func region() -> RegionID { random.pick(setting.regions).id }
-    /// Most trouble is in the region that serves.
+    /// Most faults hit the serving region.
     private mutating func servingRegion() -> RegionID {
         random.chance(0.7) ? setting.regions[0].id : random.pick(setting.databaseRegions)
     }
@@ -164,7 +164,7 @@ package struct Swarm {
         }
     }
 
-    /// The store is gone, and comes back only because two persons do not wait for it.
+    /// The store is gone, and comes back only because two operators break the glass.
     private mutating func breakGlass() -> [TimedFault] {
         guard setting.founders.count > 1 else { return [] }
         let (at, controller) = (when(), random.pick(setting.founders))

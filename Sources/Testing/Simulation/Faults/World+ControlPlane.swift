@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-// People who change the controller set, as an operator with sense would.
+// Changes to the controller set, as a careful operator would make them.
 extension World {
     func change(_ order: ControllerSetChange) {
         switch order {
@@ -17,8 +17,8 @@ extension World {
         leader?.ask(.changeControllers(change, reason: "other hosts"), by: "ada")
     }
 
-    /// The orders that make a set of this many in which no region holds a majority, and a single one does not stand
-    /// where the application may be (safety contract, 3.3).
+    /// The changes that yield a set of this size in which no region holds a majority, and a single controller is not in
+    /// a serving region (safety contract, 3.3).
     private func soundChanges(to size: Int) -> [ControllerChange] {
         let present = store.state.snapshot.controllerSet.members
         let outside = controllers.filter { !$0.isGone }.map(\.id).filter { !present.contains($0) }
@@ -46,8 +46,8 @@ extension World {
     }
 }
 
-// The whole control plane is lost, and put back from a backup by people who know where customers write
-// (safety contract, 3.1 rule 8).
+// The whole control plane is lost, and restored from a backup by operators who know where customers write (safety
+// contract, 3.1 rule 8).
 extension World {
     func loseControlPlane() {
         controlPlaneLosses += 1
@@ -67,9 +67,9 @@ extension World {
         declareUntilItIsTaken()
     }
 
-    /// Nothing can be decided any more. `holdfast break-glass` asks for two operators (safety contract, 3.5), who
-    /// answer for it that every other controller is off and stays off. Where there is only one controller, or its host
-    /// is off, they cannot use it.
+    /// Nothing can be decided any more. `holdfast break-glass` requires two operators (safety contract, 3.5), who vouch
+    /// that every other controller is off and stays off. It cannot be used if there is only one controller, or its host
+    /// is off.
     func breakGlass(at id: ControllerID, declaring: Bool) {
         guard store.outages > 0, controlPlaneLosses == 0, let survivor = controller(id), survivor.isUp,
             store.state.snapshot.controllerSet.everyone.contains(id), setting.founders.count > 1
@@ -77,7 +77,7 @@ extension World {
         survivor.stopController()
         if declaring { rememberWhereWritesGo() }
         let now = Timestamp(milliseconds: 1_700_000_000_000) + scheduler.now.sinceBoot
-        // Refused in the second in which it was restored from a backup: new numbers are to be higher than all before.
+        // Refused within the same second as a restore from backup: new numbers must be higher than all earlier ones.
         guard store.goOn(with: id, by: ["ada", "grace"], at: now) else {
             return survivor.startController()
         }
@@ -95,7 +95,7 @@ extension World {
         }
     }
 
-    /// The person who restored it checks repeatedly which applications still need a declaration.
+    /// The operator who restored it checks repeatedly which applications still need a declaration.
     private func declareUntilItIsTaken() {
         scheduler.after(Self.deliberation) {
             let held = self.setting.applications.filter { self.isHeld($0) }
@@ -108,7 +108,7 @@ extension World {
         }
     }
 
-    /// Long enough for a controller that does not wait to be asked to be caught at it.
+    /// Long enough to catch a controller that acts without waiting for the declaration.
     private static var deliberation: Duration { .seconds(6) }
 
     /// Whether a restored application still waits for the declaration of its active region.

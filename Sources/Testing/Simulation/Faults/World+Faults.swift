@@ -3,13 +3,13 @@ import OperatorAPI
 
 // How faults begin and end.
 extension World {
-    /// Begins the fault and ends it in its time, unless everything has been healed before.
+    /// Starts the fault and ends it after its duration, unless everything was healed earlier.
     func strike(_ timed: TimedFault) {
         begin(timed.fault)
         guard let lasting = timed.lasting else { return }
         let before = healings
         scheduler.after(lasting) {
-            // A lost control plane does not come back by itself: people restore it.
+            // A lost control plane does not come back by itself: operators restore it.
             if self.healings == before || timed.fault.isLossOfControlPlane { self.end(timed.fault) }
         }
     }
@@ -88,7 +88,7 @@ extension World {
         case .agentDiskLost(let id): replaceHost(of: id)
         case .hostStopped(let id): agent(id)?.resumeHost()
         case .controllerFrozen(let id): controller(id)?.process?.thaw()
-        // Where the glass was broken, the store of old does not come back, and the new one may be lost.
+        // After a break-glass the old store does not come back, and the new one may be lost.
         case .storeDown: store.outages = max(controlPlaneLosses > 0 ? 1 : 0, store.outages - 1)
         case .storeSlow: store.slowness = .zero
         case .storeDiskFull: store.fullDisks = max(0, store.fullDisks - 1)
@@ -103,19 +103,19 @@ extension World {
         }
     }
 
-    /// A person replaces the machine, when there is power.
+    /// An operator replaces the machine, when there is power.
     private func replaceHost(of id: AgentID) {
         guard let host = agent(id), services.hasPower(host.region) else { return }
         host.boot()
     }
 
-    /// The weather becomes that of the setting.
+    /// Applies the setting's network and store conditions.
     func stormUp() {
         network.weather = setting.network
         store.weather = setting.store
     }
 
-    /// Ends all faults, and bad weather too.
+    /// Ends all faults, and resets the network and store conditions.
     func calmDown() {
         network.weather = NetworkConditions(delay: .milliseconds(1)...(.milliseconds(5)))
         store.weather = StoreConditions()

@@ -56,7 +56,7 @@ final class AgentHost: @unchecked Sendable {
         for device in devices { device.cutPower() }
     }
 
-    /// The machine is gone for good, with all that it had written.
+    /// The machine is gone permanently, with all that it had written.
     func loseDisk() {
         losePower()
         disk.lose()
@@ -163,7 +163,7 @@ final class AgentHost: @unchecked Sendable {
         supervise()
     }
 
-    /// In the middle of what it does now, and before anything else happens.
+    /// Kills the agent in the middle of its current operation, before anything else happens.
     func dieSoon() {
         let dying = process
         world.scheduler.after(.zero) {
@@ -187,7 +187,7 @@ final class AgentHost: @unchecked Sendable {
         }
     }
 
-    /// The watchdog of the unit: an agent whose loop does not come round is killed in time to fence within the bound.
+    /// The watchdog of the unit: an agent whose loop stalls is killed in time to fence within the bound.
     private func watch(_ watched: SimulatedProcess) {
         guard let limit = watchdog else { return }
         let check = clock.trueTime(of: lastRound + limit)
@@ -224,7 +224,7 @@ private struct HostSupervisor: ServiceManager {
     func starting() {}
 }
 
-/// Hooks of one host: each takes its time, may fail, and leaves its trace in the world.
+/// Hooks of one host: each takes its time, may fail, and is reported as an event.
 struct SimulatedHooks: HookRunner {
     let host: AgentHost
     let world: World
@@ -242,7 +242,7 @@ struct SimulatedHooks: HookRunner {
         let state = await process.wait(orWhenGone: HookStatus.State.interrupted) { answer in
             world.happen(.hookStarted(order, host.id))
             let (took, end) = world.hookOutcome()
-            // A backup is not restored in a moment: what happens meanwhile strikes the drill.
+            // A restore takes a while, so faults can hit the drill.
             world.scheduler.after(order.hook == "rehearse" ? took + .seconds(8) : took) {
                 if case .succeeded = end, process.isAlive { world.happen(.hookSucceeded(order, host.id)) }
                 answer(end)

@@ -4,7 +4,7 @@ import Ports
 /// Whether writes to one application get through on one host; it outlives the agent's processes.
 final class FenceDevice: @unchecked Sendable {
     let application: ApplicationID
-    /// The fence's bound, which the agent's file states and the fence keeps.
+    /// The fence's bound, which agent.yaml states and the fence keeps.
     private(set) var bound: Duration
     private let kind: FenceKind
     private let scheduler: Scheduler
@@ -15,7 +15,7 @@ final class FenceDevice: @unchecked Sendable {
     private(set) var deadline = Instant.boot
     /// It was open when its host was stopped.
     private var wasOpen = false
-    /// Grows with every order, so that what an earlier one had under way is void.
+    /// Incremented by every command, which voids whatever an earlier one had pending.
     private var order: UInt64 = 0
     /// Is called whenever writes become possible or impossible.
     var observer: (_ isOpen: Bool) -> Void = { _ in }
@@ -59,7 +59,7 @@ final class FenceDevice: @unchecked Sendable {
     private func expire(at deadline: Instant, _ order: UInt64) {
         scheduler.at(clock.trueTime(of: deadline)) {
             guard self.order == order else { return }
-            // A clock that stood still is late, and so is the kernel that uses it.
+            // A paused clock runs late, and so does the kernel's timer.
             guard self.clock.now.instant >= deadline else { return self.expire(at: deadline, order) }
             self.set(false)
         }
@@ -94,13 +94,13 @@ final class FenceDevice: @unchecked Sendable {
         set(false)
     }
 
-    /// The kernel, and the clock that it counts by, have not noticed anything.
+    /// Neither the kernel nor its clock has noticed the pause.
     func resumeHost() {
         if wasOpen { set(true) }
         wasOpen = false
     }
 
-    /// The fence needs so many times as long from now on; no power is on.
+    /// Multiplies the fence's bound; called while the host is powered off.
     func slowDown(times: Int) { bound *= times }
     func speedUp(times: Int) { bound /= times }
 
@@ -152,7 +152,7 @@ struct SimulatedFence: Fence {
     }
 }
 
-/// How a simulated host keeps writes out.
+/// How a simulated host blocks writes.
 package enum FenceKind: String, Hashable, Sendable, CaseIterable {
     /// The permission expires by itself in the kernel, even if the agent is gone.
     case kernel

@@ -7,10 +7,10 @@ final class HostDisk: @unchecked Sendable {
     private var process: ProcessNumber = 0
     private var seen: [ApplicationID: HighestSeen] = [:]
     private var inherited: [ApplicationID: InheritedLease] = [:]
-    /// The state of every hook that was ever ordered here.
+    /// The state of every hook that was ever requested here.
     var hooks: [HookKey: HookStatus.State] = [:]
     private var losses = 0
-    /// Which ledger that is: the next disk has another.
+    /// The ledger's ID; a replacement disk has a new one.
     var ledger: HookLedgerID { HookLedgerID("disk-\(losses + 1)") }
     /// Nothing can be written while this is positive.
     var fullDisks = 0
@@ -24,7 +24,7 @@ final class HostDisk: @unchecked Sendable {
     /// The state with which the next process of the agent begins; `nil` if the files cannot be read: then it must not begin.
     func recollect(at time: Timestamp) -> SavedLeaseState? {
         guard damages == 0 else { return nil }
-        // A number that no process had before the disk was lost either.
+        // Higher than any process number used before the disk was lost.
         process = max(process.next, .first(at: time))
         return SavedLeaseState(
             process: process,
@@ -65,7 +65,7 @@ final class HostDisk: @unchecked Sendable {
         inherited[application] = lease
     }
 
-    /// Power or process goes while a record is written: it is replaced as a whole (rename(2)), or not at all.
+    /// Simulates a crash during a write: the record is replaced atomically (rename(2)), or not at all.
     func tear(_ write: () throws(PortError) -> Void) {
         tearsNextRecord = false
         if random.chance(0.5) { try? write() }

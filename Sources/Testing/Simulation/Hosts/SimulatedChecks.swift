@@ -1,7 +1,7 @@
 import Domain
 import Ports
 
-/// Checks as an agent of one region can see the world.
+/// Checks as run by an agent in one region.
 struct SimulatedChecks: CheckRunner {
     let region: RegionID
     let world: World
@@ -16,7 +16,7 @@ struct SimulatedChecks: CheckRunner {
     }
 }
 
-/// An agent process's reports on its checks, as far as the judgement of a later `up` needs them.
+/// The history of an agent process's check reports, as needed to validate a later `up`.
 struct CheckLog {
     private struct Subject: Hashable {
         var application: ApplicationID
@@ -31,12 +31,12 @@ struct CheckLog {
     }
 
     private var version: UInt64 = 0
-    /// When the last bad result of each check was there that is not up again.
+    /// The time of the last bad result of each check that is not up again.
     private var badAt: [Subject: Instant] = [:]
 
-    /// - Returns: which checks came up, and how long after its last bad result the latest one of each was there.
+    /// - Returns: the checks that came up, each with the time from its last bad result to its latest result.
     mutating func take(_ report: AgentReport, at now: Instant) -> [(CheckReport, after: Duration)] {
-        // A check that is assigned again begins again.
+        // A new assignment resets the checks.
         if report.assignmentVersion != version { badAt = [:] }
         version = report.assignmentVersion
         return report.checks.compactMap { check in

@@ -1,8 +1,9 @@
 import Domain
 import OperatorAPI
 
-/// The faults for a cluster with a planted bug: repeatedly the situation that the clause is there for, each time a little
-/// different. Chance alone would take thousands of seeds, as it would have taken the protocol's model.
+/// The faults for a cluster with a planted bug: they repeatedly create the situation that the clause guards against,
+/// with small variations. Random faults alone would need thousands of seeds, as they would have for the protocol's
+/// model.
 final class FaultSchedule {
     private let bug: PlantedBug
     let world: World
@@ -18,7 +19,7 @@ final class FaultSchedule {
     }
 
     func begin() {
-        // Events of the start must not count as the cause.
+        // Startup events must not count as the cause.
         after(bug.rest) { self.strike() }
     }
 
@@ -53,7 +54,7 @@ final class FaultSchedule {
     }
     private var controllerSites: [Site] { world.controllers.map(\.site) }
 
-    /// A person asks for a move, and asks again while there is no leader.
+    /// An operator requests a move, and retries while there is no leader.
     func move(in delay: Duration = .zero, tries: Int = 1) {
         after(delay) {
             guard self.world.store.state.snapshot.applications[self.application]?.openProposal == nil else { return }
@@ -101,7 +102,7 @@ final class FaultSchedule {
         world.strike(TimedFault(at: .zero, lasting: duration, fault))
     }
 
-    /// A wall clock that jumps makes the guardian fence, and lift on fresh grants.
+    /// A wall-clock jump makes the lease holder fence, and unfence on fresh grants.
     private func makeFence(_ agents: [AgentHost]) {
         for agent in agents { strike(.hostClockStepped(agent.id, by: .seconds(1))) }
     }
@@ -161,7 +162,7 @@ extension FaultSchedule {
             }
             return .seconds(45)
         case .oneVerdictIsEnough:
-            // All see the region down, and the followers hear too few of them.
+            // All regions see the region down, and the followers receive reports from too few of them.
             for place in otherRegions { part(region, from: place) }
             for site in controllerSites where site != world.leader?.site { silence("c", to: [site], for: .seconds(18)) }
             return .seconds(45)
@@ -214,7 +215,7 @@ extension FaultSchedule {
             after(.seconds(30)) { self.breakDown(region, for: .seconds(25)) }
             return .seconds(60)
         case .sourceHealthIsIgnored:
-            // All see the region down, and the leader hears too few of them.
+            // All regions see the region down, and the leader receives reports from too few of them.
             for place in otherRegions { part(region, from: place) }
             let leader = world.leader.map { [$0.site] } ?? []
             for place in otherRegions.suffix(2) { silence(place, to: leader, for: .seconds(18)) }
@@ -249,7 +250,8 @@ extension FaultSchedule {
         }
     }
 
-    /// The controller leaves long grants and comes back, the store hears of none, and its guardians are not heard any more.
+    /// The controller issues handover grants and restarts, the store records none of them, and its lease holders go
+    /// silent.
     private func stopUnheardByTheStore() -> Duration {
         let region = source
         for controller in world.controllers { strike(.controllerStopped(controller.id, away: .seconds(1))) }
@@ -262,7 +264,8 @@ extension FaultSchedule {
         return .seconds(70)
     }
 
-    /// The followers leave long grants, which are a lease together, and come back when their guardians are not heard any more.
+    /// The followers issue handover grants, which together form a lease, and return after their lease holders have gone
+    /// silent.
     private func stopFollowers() -> Duration {
         guard let leader = world.leader else { return .seconds(1) }
         let region = source
@@ -274,7 +277,7 @@ extension FaultSchedule {
         return .seconds(80)
     }
 
-    /// The grants of the others have ended by the time at which the founder says the same.
+    /// The other controllers' grants have expired by the time the original controller records that its own have.
     private func changeControllers() -> Duration {
         let founders = world.setting.founders
         let joiners = world.controllers.filter { !founders.contains($0.id) }
@@ -285,7 +288,8 @@ extension FaultSchedule {
         return .seconds(95)
     }
 
-    /// The store is set back to a state before a move that the source has not heard of. The target's guardians know it, and say so.
+    /// The store is rolled back to before a move that the source has not learned of. The target's lease holders know of
+    /// it, and report it.
     ///
     /// No store may go back (rule 8): the event is reported, so that the effect of the missing clause can be seen.
     private func putStoreBack() -> Duration {
@@ -352,7 +356,8 @@ extension FaultSchedule {
         if let leader = world.leader { strike(.controllerKilled(leader.id)) }
     }
 
-    /// The commit is on its way when the voter changes its mind; only where grants wait for nothing, the withdrawal is late too.
+    /// The commit is in flight when the voter withdraws. The withdrawal is delayed too only for the bug in which grants
+    /// do not wait for it.
     private func delayCommit() {
         rest(for: .seconds(5))
         after(.microseconds(500)) { self.world.store.slowness = .seconds(1) }
@@ -360,7 +365,7 @@ extension FaultSchedule {
         after(some(50...500)) { self.passDeadline(for: self.world.controllers) }
     }
 
-    /// The votes are on their way for longer than the followers wait for an answer, and then these change their minds.
+    /// The votes are in flight for longer than the followers' request timeout, and then the followers withdraw.
     private func delayVotes() {
         rest(for: .seconds(5))
         world.store.slowness = .milliseconds(2600)
@@ -369,7 +374,7 @@ extension FaultSchedule {
         after(.milliseconds(2150) + some(0...400)) { self.passDeadline(for: followers) }
     }
 
-    /// To these controllers the deadline of the proposal has passed, so that they withdraw.
+    /// Steps these controllers' clocks past the proposal's deadline, so they withdraw.
     private func passDeadline(for controllers: [ControllerHost]) {
         for controller in controllers {
             strike(.controllerClockStepped(controller.id, by: .seconds(45)))
@@ -377,7 +382,7 @@ extension FaultSchedule {
         }
     }
 
-    /// An old leader's change is on its way while the application is moved on.
+    /// An old leader's change is in flight while the application is moved on.
     private func delayDNS() {
         guard let leader = world.leader else { return }
         rest(for: .seconds(12))

@@ -1,21 +1,21 @@
 import Domain
 
 extension PlantedBug {
-    /// It breaks no rule of safety: it shows when the storm is over.
+    /// Whether it violates liveness rather than safety, and so shows only after the fault phase.
     var breaksLiveness: Bool { self == .executionsAreNotResumed || self == .proposalsAreNeverClosed }
 
-    /// How long events of the start may still count as the cause.
+    /// How long startup events may still count as the cause.
     var rest: Duration {
         if self == .ownSilenceCounts { return .seconds(31) }
         return self == .foreignTokensAreReplaced ? .seconds(61) : .milliseconds(500)
     }
 
-    /// The duration of its ordeal.
+    /// The duration of its fault schedule.
     package var span: Duration { .seconds(self == .waitsWithoutDrift ? 64 : 100) }
 }
 
 extension Setting {
-    /// A small cluster in which the clause matters: what is left out at random must not hide it.
+    /// A small cluster in which the clause matters: random choices must not mask the bug.
     package static func drawn(seed: UInt64, for bug: PlantedBug) -> Setting {
         var random = SeededRandom(seed: seed, stream: .setting)
         var setting = Setting(
@@ -49,7 +49,7 @@ extension Setting {
     private mutating func suit(_ bug: PlantedBug) {
         switch bug {
         case .waitsWithoutDrift:
-            // Long enough for the clocks' errors to be more than a message takes.
+            // Long enough for clock drift to exceed the message latency.
             detection.lease = LeaseTerms(ttl: .seconds(30), fenceTimeout: .seconds(20))
             detection.reportEvery = .milliseconds(200)
             detection.proposalDeadline = .seconds(90)
@@ -72,7 +72,7 @@ extension Setting {
             detection.lease.ttl = .seconds(12)
             (controllerRegions, spareRegions) = (["x1"], ["x2", "x3"])
         case .strangersAreNotWaitedFor, .laterEpochsAreIgnored, .proposalsAreNeverClosed:
-            // A guardian's lease ends long after it was last heard.
+            // A lease expires long after its holder last reported.
             detection.lease.ttl = .seconds(12)
         case .healedRegionsAreMoved: detection.recover = .seconds(15)
         case .anybodyWritesTheJournal:

@@ -1,10 +1,10 @@
 import Domain
 
-/// A run that can be made again from a few numbers: its seed, for how long faults strike, and which of them are left.
+/// A run that is reproducible from a few numbers: its seed, the length of the fault phase, and which faults are kept.
 package struct SeededRun: Hashable, Sendable, CustomStringConvertible {
     package var seed: UInt64
     package var span: Duration
-    /// The numbers of the faults that strike, counted from 1; `nil` for all that the seed draws.
+    /// The numbers of the faults to inject, counted from 1; `nil` for all that the seed draws.
     package var only: [Int]?
 
     package init(seed: UInt64, span: Duration = .seconds(60), only: [Int]? = nil) {
@@ -37,15 +37,15 @@ package struct RunReport: Sendable {
     package let seed: UInt64
     package var violation: Violation?
     package var simulated: Duration = .zero
-    /// Moves of an application to another region: automatic ones, and ordered ones.
+    /// Moves of an application to another region: automatic ones, and requested ones.
     package var failovers = 0
     package var orderedMoves = 0
     /// Times that a failover was wanted and a gate denied it.
     package var holds = 0
-    /// Faults that struck, of any kind.
+    /// Injected faults, of any kind.
     package var faults = 0
     package var situations = Situations()
-    /// Writes that customers were acknowledged.
+    /// Customer writes that were acknowledged.
     package var writes = 0
     package var pages = 0
     /// From the death of the active region to the new epoch, in the last phase.
@@ -92,7 +92,7 @@ package struct RunReport: Sendable {
 package struct Shrinker {
     private let rule: String
     private var best: SeededRun
-    /// The remaining number of runs: it bounds the time that a person has to wait.
+    /// The remaining number of runs: it bounds how long shrinking takes.
     private var triesLeft: Int
 
     private init(_ run: SeededRun, breaking rule: String, tries: Int) {

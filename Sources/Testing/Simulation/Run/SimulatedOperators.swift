@@ -1,18 +1,18 @@
 import Domain
 import OperatorAPI
 
-/// The operators of the simulated cluster: they set it up, and clear up after the storm.
+/// The operators of the simulated cluster: they set it up, and clean up after the fault phase.
 final class SimulatedOperators {
     private unowned let world: World
     private let name: OperatorName = "grace"
-    /// Questions on their way, so that nothing is asked twice at once.
+    /// Whether a request is in flight, so only one is sent at a time.
     private var isAsking = false
 
     init(_ world: World) { self.world = world }
 
     // MARK: Setting up
 
-    /// Applies every plan and takes every record under management, and asks again until it is done.
+    /// Applies every plan and adopts every DNS record, retrying until it is done.
     func setUp() {
         world.scheduler.after(.seconds(1)) {
             if let command = self.nextSetUp { self.ask(command) }
@@ -61,7 +61,7 @@ final class SimulatedOperators {
 
     // MARK: Clearing up
 
-    /// Follows a runbook for people: unfreezes, answers, and helps executions that wait, until there is nothing to do.
+    /// Does what an operator would: unfreezes, approves, and unblocks waiting executions, until there is nothing to do.
     func clearUp() {
         world.scheduler.after(.seconds(2)) {
             self.look()
@@ -96,8 +96,8 @@ final class SimulatedOperators {
         return .move(MoveRequest(kind: .switchover, application: name, target: nil, reason: "it was never activated"))
     }
 
-    /// A step that failed or is in doubt is tried again: the person who clears up has looked. An execution that does
-    /// not get better by that is ended, as when its step needs a record that is repaired only when no execution is open
+    /// Retries a step that failed or is in doubt, assuming that the operator has checked it. If retries do not help,
+    /// the execution is aborted, as when its step needs a record that is repaired only while no execution is open
     /// (safety contract, 3.4).
     private func help(_ execution: ExecutionView) -> [OperatorCommand] {
         guard execution.state == .waitingForPerson else { return [] }
@@ -108,6 +108,6 @@ final class SimulatedOperators {
         return waiting.map { .retry(execution.id, step: $0.id, reason: "the storm is over") }
     }
 
-    /// Tries of one step, those that its own policy makes included.
+    /// Attempts of one step, those that its own policy makes included.
     private static var patience: Int { 15 }
 }

@@ -2,7 +2,7 @@ import Domain
 import Logging
 import Runbook
 
-/// One run: a cluster is set up, faults strike it, they end, and then the active region dies for good.
+/// One run: a cluster is set up, faults are injected and then healed, and then the active region dies permanently.
 package final class Simulation {
     package let setting: Setting
     package let faults: [TimedFault]
@@ -140,7 +140,8 @@ package final class Simulation {
             let source = world.activeRegion(of: application), let bound = bound(of: application),
             !world.isDecidedAlone(in: source)
         else { return }
-        // No cool-down is running, no lost guardian has a last grant, and every controller has reached its verdict.
+        // No cool-down is running, no lost lease holder has a handover grant, and every controller has reached its
+        // verdict.
         run(for: max(coolDownLeft, longestHandOver) + .seconds(10))
         guard broken == nil else { return }
         world.strike(TimedFault(at: .zero, .powerLoss(source)))
@@ -178,7 +179,7 @@ package final class Simulation {
     }
 }
 
-/// Adds the logs of the shells to the trace of a run.
+/// Adds the agents' and controllers' logs to the trace of a run.
 struct TracedLog: LogHandler {
     let name: String
     let tell: @Sendable (String) -> Void

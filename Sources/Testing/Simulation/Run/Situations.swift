@@ -2,8 +2,8 @@ import Domain
 
 /// Counts the situations that may cause a failover: faults of a region that served an application, or of a controller.
 ///
-/// Faults elsewhere, a slow path, a full disk, a service that is down or a person's order do not count; and a cut between
-/// one place and several others is one partition.
+/// Faults elsewhere, a slow path, a full disk, a service that is down or an operator's command do not count; and a cut
+/// between one place and several others is one partition.
 package struct Situations: Hashable, Sendable {
     /// A serving region, or one with a controller, lost its power.
     package private(set) var regionLosses = 0
@@ -11,7 +11,7 @@ package struct Situations: Hashable, Sendable {
     package private(set) var partitions = 0
     /// A controller, or an agent of a serving region, was killed.
     package private(set) var crashes = 0
-    /// A controller, or an agent of a serving region, stood still, or the leader lost its leadership.
+    /// A controller, or an agent of a serving region, was paused, or the leader lost its leadership.
     package private(set) var pauses = 0
     private var lastPartition: Instant?
 

@@ -1,7 +1,7 @@
 import Domain
 import Runbook
 
-/// All that happened in one scenario, for the expectations to look at.
+/// The event history of one scenario, against which its expectations are evaluated.
 struct Chronicle {
     private let setting: Setting
     private let homes: [ApplicationID: RegionID]
@@ -28,7 +28,7 @@ struct Chronicle {
 
     mutating func close(_ troubles: [ApplicationID: String]) { self.troubles = troubles }
 
-    /// A move is under way from its proposal to its end.
+    /// A move is in progress from its proposal to its end.
     private mutating func count(_ event: JournalEvent) {
         switch event {
         case .failover(.proposalOpened(let proposal)): moving.insert(proposal.application.rawValue)

@@ -7,7 +7,7 @@ struct Expectation: Sendable {
     /// The line as it was written.
     var text: String
 
-    /// - Returns: what was so instead; `nil` when it came as expected.
+    /// - Returns: what happened instead; `nil` if the expectation held.
     func failure(in chronicle: Chronicle) -> String? { claim.failure(in: chronicle, window) }
 }
 
@@ -18,7 +18,7 @@ enum Claim: Hashable, Sendable {
     /// Customers' writes are acknowledged there.
     case isWritten(ApplicationID, RegionID)
     case isNotWritten(ApplicationID, RegionID)
-    /// In the end: active there, writable, in DNS, and nothing is under way.
+    /// In the end: active there, writable, in DNS, and nothing is in progress.
     case isServed(ApplicationID, RegionID)
     case page(about: String)
     case noPage(about: String)
@@ -33,7 +33,7 @@ enum Claim: Hashable, Sendable {
 }
 
 extension Claim {
-    /// - Returns: what was so instead; `nil` when it came as claimed.
+    /// - Returns: what happened instead; `nil` if the claim held.
     func failure(in chronicle: Chronicle, _ window: Window) -> String? {
         switch self {
         case .stays(let application, let region): chronicle.departure(of: application, from: region, window)
@@ -58,7 +58,7 @@ extension Claim {
     }
 }
 
-/// The part of a story that an expectation is about; without words it is all of it.
+/// The time range that an expectation covers; by default the whole scenario.
 struct Window: Hashable, Sendable {
     var from: Duration = .zero
     var to: Duration?

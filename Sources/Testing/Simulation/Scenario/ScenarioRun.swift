@@ -1,6 +1,6 @@
 import Domain
 
-/// Plays one scenario: a cluster comes up, what is written happens, and what is expected is looked for.
+/// Runs one scenario: starts a cluster, plays the script, and checks the expectations.
 package final class ScenarioRun {
     private let script: Script
     private let world: World
@@ -9,7 +9,7 @@ package final class ScenarioRun {
     private var checkers: Checkers
     private var teller = StoryTeller()
     private var chronicle: Chronicle
-    /// When the cluster was well; nothing is part of the story before.
+    /// When the cluster first became healthy; earlier events are not part of the scenario.
     private var beginning: Instant?
     private var waiting: [(cue: Cue, occasions: [Occasion])] = []
     /// Faults that have begun and have no end of their own.
@@ -57,7 +57,7 @@ package final class ScenarioRun {
         cue(event)
     }
 
-    /// Lets what waited for the event happen, as soon as the event is over.
+    /// Runs the cues that waited for the event, right after it.
     private func cue(_ event: WorldEvent) {
         for index in waiting.indices {
             guard let occasion = waiting[index].occasions.first, occasion.isGiven(by: event) else { continue }
@@ -160,14 +160,14 @@ package struct ScenarioReport: Sendable {
 
     package var holds: Bool { violation == nil && results.allSatisfy { $0.failure == nil } }
 
-    /// The whole story, and whether it came as expected.
+    /// The whole timeline, and whether the expectations held.
     package var story: String {
         let rules = violation.map { "BROKEN  \($0)" } ?? "held    every rule of the safety contract"
         return (lines + [""] + results.map(\.description) + [rules]).joined(separator: "\n") + "\n"
     }
 }
 
-/// Whether something came as expected.
+/// Whether one expectation held.
 package struct ExpectationResult: Sendable, CustomStringConvertible {
     package var text: String
     /// The actual result; `nil` when it held.

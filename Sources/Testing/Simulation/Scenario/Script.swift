@@ -1,9 +1,9 @@
 import Domain
 
-/// One story to be played in the simulated world: a cluster, what strikes it and when, and what must come of it.
+/// One simulator scenario: a cluster, the faults and their times, and the expected results.
 ///
-/// The file is plain text, a sentence a line; `#` begins a comment. First come lines about the cluster, then `at …` and `when …`
-/// lines, then `expect …` lines. Time counts from when the cluster is up and well.
+/// The file is plain text, a sentence a line; `#` begins a comment. First come lines about the cluster, then `at …` and
+/// `when …` lines, then `expect …` lines. Time counts from when the cluster is up and healthy.
 package struct Script: Sendable {
     package var name: String
     package var setting: Setting

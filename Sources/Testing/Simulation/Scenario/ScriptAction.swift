@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// One line of a scenario that does something to the world.
+/// One scenario line that acts on the simulation.
 struct Cue: Sendable {
     var time: CueTime
     var deed: ScriptAction
@@ -18,7 +18,7 @@ struct Cue: Sendable {
         if case .at(let time) = time { time.text } else { "" }
     }
 
-    /// The deed without its time.
+    /// The action's text, without its time.
     var deedText: String {
         switch time {
         case .at: String(text.split(separator: " ").dropFirst(2).joined(separator: " "))
@@ -38,11 +38,11 @@ extension String {
     fileprivate var trimmed: String { String(drop { $0 == " " }) }
 }
 
-/// The effect of a scenario's line on the world.
+/// The action of a scenario line.
 enum ScriptAction: Hashable, Sendable {
     case strike([Fault], lasting: Duration?)
     case strikeProcess(ProcessFault, ProcessTarget, lasting: Duration?)
-    /// Ends the cuts that touch the place and have no end of their own.
+    /// Heals the open-ended network cuts that involve the site.
     case heal(Site)
     case powerOn(RegionID)
     case ask(OperatorCommand)
@@ -63,7 +63,7 @@ enum ScriptAction: Hashable, Sendable {
         }
     }
 
-    /// Whether it begins what the fault is.
+    /// Whether it starts a matching open-ended fault.
     func begins(_ isMeant: (Fault) -> Bool) -> Bool {
         if case .strike(let faults, nil) = self { faults.contains(where: isMeant) } else { false }
     }
@@ -126,7 +126,7 @@ enum Occasion: Hashable, Sendable {
     /// A change of the controllers is journalled: its beginning or its end.
     case controllersChange
     case hookStarts(HookName)
-    /// It has done its work, and the answer is on its way.
+    /// It has done its work, and the answer is in flight.
     case hookHasRun(HookName)
     /// The name server has been asked for its records, and has not answered yet.
     case dnsIsRead

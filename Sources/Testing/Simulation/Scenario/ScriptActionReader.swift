@@ -108,7 +108,7 @@ struct ScriptActionReader {
         return .strikeProcess(.clockStepped(isBack ? .zero - step : step), target, lasting: nil)
     }
 
-    /// `restart controller1 within 4s`: by plan, as for an upgrade.
+    /// `restart controller1 within 4s`: a graceful restart, as for an upgrade.
     private func restart(_ line: inout ScriptLine) throws(ScriptError) -> ScriptAction {
         let controller = try names.controller(&line)
         try line.require("within")
@@ -163,7 +163,7 @@ extension Fault {
     }
 }
 
-/// Reads what a person orders.
+/// Parses an operator's command.
 struct CommandReader {
     let names: ScriptNames
 

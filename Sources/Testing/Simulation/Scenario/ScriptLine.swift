@@ -65,7 +65,7 @@ struct ScriptLine {
         throw error("expected \"\(phrase)\", \(found)")
     }
 
-    /// The next word, for people; `nil` at the end of the line.
+    /// The next word, for display; `nil` at the end of the line.
     var nextWord: String? { words.first?.text }
 
     mutating func quotation() throws(ScriptError) -> String {

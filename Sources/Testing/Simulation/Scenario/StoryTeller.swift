@@ -1,6 +1,6 @@
 import Domain
 
-/// Tells what is important of all that happens.
+/// Turns the significant events into timeline lines.
 struct StoryTeller {
     /// Where each application was last written, and when.
     private var lastWrites: [ApplicationID: (region: RegionID, time: Duration)] = [:]
@@ -72,7 +72,7 @@ struct StoryTeller {
         case .controllers(.leaderElected):
             return StoryLine(time: time, who: record.controller.rawValue, what: "leads, term \(record.term)")
         case .controllers, .plan, .freeze, .failover, .execution, .question, .dns: return line
-        // Messages to people contain the same.
+        // Notifications repeat this information.
         case .agent, .incident, .notification, .exposure, .followUp, .access: return nil
         }
     }
@@ -97,7 +97,7 @@ struct StoryTeller {
 }
 
 extension Notification {
-    /// What a page says from what is waited for on; its evidence stands in the story already.
+    /// The page's details from "waits for" on; its evidence is already in the timeline.
     fileprivate var advice: [String] {
         guard severity == .page else { return [] }
         return Array(details[(details.firstIndex { $0.hasPrefix("waits for: ") } ?? max(details.count - 1, 0))...])
@@ -120,7 +120,7 @@ extension [DNSChange] {
 
 /// One line of a story: when, who, what, and why.
 struct StoryLine: Hashable, Sendable, CustomStringConvertible {
-    /// Since the cluster was well.
+    /// Since the cluster became healthy.
     var time: Duration
     var who: String
     var what: String
@@ -132,7 +132,7 @@ struct StoryLine: Hashable, Sendable, CustomStringConvertible {
         return ([head] + why.map { String(repeating: " ", count: 23) + "- " + $0 }).joined(separator: "\n")
     }
 
-    /// To the hundredth, so that columns stand under each other.
+    /// To the hundredth, so that columns line up.
     private static func seconds(_ time: Duration) -> String {
         let hundredths = time.wholeMilliseconds / 10
         let fraction = hundredths % 100

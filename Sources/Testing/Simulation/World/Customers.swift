@@ -5,16 +5,16 @@ final class Customers {
     let application: ApplicationID
     private unowned let world: World
     private let record: DNSRecordKey
-    /// When each acknowledged write of the present history was made.
+    /// When each acknowledged write of the current history was made.
     private var history: [Instant] = []
-    /// How much of the present history each region has.
+    /// How much of the current history each region has.
     private var copies: [RegionID: Int] = [:]
     /// The region that wrote last.
     private var writer: RegionID?
     private var cached: (values: [String], until: Instant)?
-    /// Copying to these regions stands still while positive.
+    /// Replication to a region is stalled while its count is positive.
     var stalls: [RegionID: Int] = [:]
-    /// When each region last had everything, or learned that there is nothing more.
+    /// When each region was last known to be fully caught up.
     private var currentAsOf: [RegionID: Instant] = [:]
     private(set) var lastWrite: Instant?
     private(set) var acknowledged = 0
@@ -42,7 +42,7 @@ final class Customers {
         write(in: region)
     }
 
-    /// The region that DNS leads to, as a resolver remembers it.
+    /// The region that DNS points to, as cached by a resolver.
     private func resolve() -> RegionID? {
         if cached == nil || (cached?.until ?? .boot) <= world.scheduler.now {
             cached = (world.names.secondary.values(of: record), world.scheduler.now + NameServers.ttl)
@@ -62,7 +62,7 @@ final class Customers {
         world.happen(.written(application, region))
     }
 
-    /// Writes that the present writing region lacks are no longer part of the history.
+    /// Writes that the current writing region lacks are no longer part of the history.
     private func lose(_ region: RegionID, from position: Int) {
         let lost = history[position...]
         let span = (lost.last ?? .boot) - (lost.first ?? .boot)
@@ -82,7 +82,7 @@ final class Customers {
         }
     }
 
-    /// How long ago the region surely had everything.
+    /// The region's replication lag.
     func lag(in region: RegionID) -> Duration {
         guard region != writer else { return .zero }
         return currentAsOf[region].map { world.scheduler.now - $0 } ?? .zero

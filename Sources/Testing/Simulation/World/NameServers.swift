@@ -37,7 +37,7 @@ final class NameServers {
         followSoon()
     }
 
-    /// The same changes, based on the present records.
+    /// The same changes, based on the current records.
     private func rebased(_ changes: [DNSChange]) throws(PortError) -> [DNSChange] {
         let standing = try primary.read(changes.map(\.expected.key))
         return zip(changes, standing).map { change, snapshot in
@@ -45,13 +45,13 @@ final class NameServers {
         }
     }
 
-    /// A stranger with the key changes a record and leaves the token.
+    /// A third party with the key changes a record and leaves the token.
     func drift(_ key: DNSRecordKey, to values: [String]) {
         primary.put(values, at: key, ttl: Self.ttl)
         followSoon()
     }
 
-    /// A stranger with the key writes something else beside a record.
+    /// A third party with the key writes something else beside a record.
     func replaceToken(beside key: DNSRecordKey, by text: String?) {
         primary.putToken(text, beside: key.name)
         followSoon()

@@ -58,7 +58,7 @@ final class Network {
             && slowness[Path(from: right, to: left)] == nil
     }
 
-    /// How long a check takes for both ways: what the weather does to messages, it does not do to checks.
+    /// A check's round-trip time. Random loss and long delays apply to messages only, not to checks.
     func roundTrip(_ from: Site, _ to: Site) -> Duration {
         let slowness = (slowness[Path(from: from, to: to)] ?? .zero) + (slowness[Path(from: to, to: from)] ?? .zero)
         return random.duration(in: weather.delay) * 2 + slowness
@@ -75,7 +75,7 @@ final class Network {
         return slowness.isEmpty ? delay : delay + (slowness[Path(from: from, to: to)] ?? .zero)
     }
 
-    /// Carries a message: it arrives late, twice, or not at all. What is on its way when the path is cut is lost.
+    /// Carries a message: it arrives late, twice, or not at all. What is in flight when the path is cut is lost.
     func carry(from: Site, to: Site, _ arrive: @escaping () -> Void) {
         let copies = from != to && random.chance(weather.duplicates) ? 2 : 1
         for _ in 0..<copies {
@@ -88,7 +88,7 @@ final class Network {
     }
 }
 
-/// The constant effects of the network on messages.
+/// The network's background conditions.
 package struct NetworkConditions: Hashable, Sendable {
     /// Between two sites.
     package var delay: ClosedRange<Duration> = .milliseconds(1)...(.milliseconds(5))
@@ -100,7 +100,7 @@ package struct NetworkConditions: Hashable, Sendable {
     package var longDelays = 0.0
 }
 
-/// A place in the simulated world from which others can be cut off.
+/// A site in the simulation, which can be partitioned from others.
 package enum Site: Hashable, Comparable, Sendable, CustomStringConvertible {
     case region(RegionID)
     /// The coordination store, as a whole.

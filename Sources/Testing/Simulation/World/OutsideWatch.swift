@@ -1,7 +1,7 @@
 import Domain
 
-/// The service outside that waits for the leader's signs of life, and raises the alarm when they stop
-/// (safety contract, 3.5).
+/// The external dead-man's switch: it waits for the leader's heartbeats, and raises an alarm when they stop (safety
+/// contract, 3.5).
 final class OutsideWatch {
     static let url = "https://life.example.com/holdfast"
     private unowned let world: World
@@ -22,7 +22,7 @@ final class OutsideWatch {
         isAlarmed = false
     }
 
-    /// From the first sign on.
+    /// Runs from the first heartbeat on.
     private func watch() {
         world.scheduler.after(every) {
             let silence = self.world.scheduler.now - (self.lastSign ?? .boot)
@@ -34,6 +34,6 @@ final class OutsideWatch {
         }
     }
 
-    /// Signs that may be missed.
+    /// The number of heartbeats that may be missed.
     private static var patience: Int { 3 }
 }

@@ -26,7 +26,7 @@ final class StoreServer {
     /// When each controller that publishes was first seen to be silent.
     private var silentSince: [ControllerID: Instant] = [:]
     private var sessions: [ControllerID: StoreSession] = [:]
-    /// Is called for every change of the journal and of the board.
+    /// Is called for every change of the journal and of the snapshot.
     var observer: (StoreChange) -> Void = { _ in }
 
     init(_ scheduler: Scheduler, random: SeededRandom, weather: StoreConditions, controllers: [ControllerID]) {
@@ -77,15 +77,15 @@ final class StoreServer {
         appendedAt.removeSubrange(min(records, appendedAt.count)...)
     }
 
-    /// Puts back what a backup had that was made at this time or before, as `holdfast restore` does.
+    /// Restores a backup taken at or before this time, as `holdfast restore` does.
     func restore(asOf instant: Instant, at time: Timestamp) {
         let kept = max(firstBackup, appendedAt.firstIndex { $0 > instant } ?? journal.count)
         _ = restore(keeping: kept, by: ["ada"], reason: "all was lost", at: time)
     }
 
-    /// Goes on with one controller and all that is written, as `holdfast break-glass` does.
+    /// Continues with one controller and the whole journal, as `holdfast break-glass` does.
     ///
-    /// - Returns: whether it does.
+    /// - Returns: whether it succeeded.
     func goOn(with controller: ControllerID, by operators: [OperatorName], at time: Timestamp) -> Bool {
         restore(keeping: journal.count, by: operators, reason: "without a quorum", controllers: [controller], at: time)
     }
@@ -121,7 +121,7 @@ final class StoreServer {
         return true
     }
 
-    /// Sends the board to everybody who watches it.
+    /// Sends the snapshot to all watchers.
     func tellSessions() {
         for controller in sessions.keys.sorted() { sessions[controller]?.tell(state.snapshot) }
     }
@@ -157,7 +157,7 @@ final class StoreServer {
 
     // MARK: The way to the store
 
-    /// How long one way takes now.
+    /// The current one-way latency.
     func delay() -> Duration {
         let slow = random.chance(weather.slow) ? random.duration(in: .milliseconds(200)...(.seconds(4))) : .zero
         return random.duration(in: weather.delay) + slow + slowness
@@ -168,7 +168,7 @@ final class StoreServer {
 
 /// A controller process as the store sees it.
 protocol StoreSession: AnyObject {
-    /// Whether its beats reach the store now.
+    /// Whether its keep-alives reach the store now.
     var beats: Bool { get }
     func tell(_ snapshot: CoordinationSnapshot)
 }
@@ -180,14 +180,14 @@ struct StoreChange {
     var records: [JournalRecord]
 }
 
-/// The constant effects of the way to the store on requests.
+/// The background conditions of the path to the store.
 package struct StoreConditions: Hashable, Sendable {
     package var delay: ClosedRange<Duration> = .milliseconds(1)...(.milliseconds(5))
     /// Probability that a request, or its answer, is lost.
     package var loss = 0.0
-    /// A leader that is not heard for so long loses the leadership.
+    /// A leader that is silent for this long loses the leadership.
     package var leaderSilence = Duration.milliseconds(1500)
-    /// How much later than answers boards come.
+    /// How far watch updates lag behind responses.
     package var watch = Duration.zero
     /// Probability that one way takes seconds.
     package var slow = 0.0

@@ -2,8 +2,8 @@ import Domain
 import Logging
 import Ports
 
-/// Everything outside the real cores and shells, in one thread and from one seed: the machines they run on, the network between
-/// them, the store, DNS, services, customers and people.
+/// The simulated environment of the real agents and controllers, single-threaded and driven by one seed: hosts,
+/// network, store, DNS, services, customers and operators.
 final class World: @unchecked Sendable {
     let setting: Setting
     let scheduler = Scheduler()
@@ -13,7 +13,7 @@ final class World: @unchecked Sendable {
     let services = Services()
     let planShelf = PlanCatalog()
     private(set) var outsideWatch: OutsideWatch?
-    /// Whether the logs of the shells are reported; it costs time.
+    /// Whether the agents' and controllers' logs are reported; it costs time.
     private let isTraced: Bool
     private(set) var agents: [AgentHost] = []
     private(set) var controllers: [ControllerHost] = []
@@ -23,11 +23,11 @@ final class World: @unchecked Sendable {
     private var openFences: [ApplicationID: [RegionID: Int]] = [:]
     var restartsAgents = true
     var restartsControllers = true
-    /// How often everything was healed at once: a fault from before that has no end of its own any more.
+    /// How often everything was healed at once; this cancels the scheduled ends of earlier faults.
     var healings = 0
     /// How many losses of the control plane are open.
     var controlPlaneLosses = 0
-    /// Where people know each application to have been when the control plane was lost.
+    /// Where operators know each application to have been when the control plane was lost.
     var lastKnown: [ApplicationID: RegionID] = [:]
     /// Sees everything that happens.
     var observer: (WorldEvent) -> Void = { _ in }
@@ -86,7 +86,7 @@ final class World: @unchecked Sendable {
 
     private func isWitness(_ region: RegionID) -> Bool { !setting.databaseRegions.contains(region) }
 
-    /// The worst for leases are slow guardians and fast controllers, so that is what half of the clocks are.
+    /// The worst for leases are slow lease holders and fast controllers, so that is what half of the clocks are.
     private func clock(_ random: inout SeededRandom, forController isController: Bool) -> SimulatedClock {
         let worst = isController ? setting.drift : -setting.drift
         let drift = random.pick([0, worst, worst, -worst])
@@ -145,7 +145,7 @@ final class World: @unchecked Sendable {
         for customer in customers { customer.begin() }
     }
 
-    /// Lets everything go: the processes' tasks unwind, and nothing more happens.
+    /// Shuts the simulation down: the processes' tasks unwind, and nothing more happens.
     func end() {
         restartsAgents = false
         restartsControllers = false
@@ -231,14 +231,14 @@ extension World {
     }
 }
 
-// Whether all is well, seen from outside the simulation.
+// The true health of the simulated cluster.
 extension World {
     var isWell: Bool {
         setting.applications.allSatisfy { trouble(with: $0) == nil } && store.state.snapshot.leader != nil
             && store.outages == 0 && store.state.snapshot.controllerSet.outgoing == nil && agents.allSatisfy(\.isUp)
     }
 
-    /// Why not all is well.
+    /// Why the cluster is not healthy.
     var troubles: String {
         let all = setting.applications.compactMap { trouble(with: $0) }
         let gone = agents.filter { !$0.isUp }.map { "\($0.id) is gone" }
@@ -259,7 +259,7 @@ extension World {
         store.state.snapshot.applications[application]?.assignment.region
     }
 
-    /// Why the application is not as it should be; `nil` when it is.
+    /// Why the application is not healthy; `nil` when it is.
     func trouble(with application: ApplicationID) -> String? {
         guard let snapshot = store.state.snapshot.applications[application] else {
             return "\(application) has no epoch"

@@ -2,7 +2,7 @@ import Domain
 import OperatorAPI
 
 extension WorldEvent: CustomStringConvertible {
-    /// One line for people: who and what.
+    /// A one-line message: who and what.
     package var description: String {
         switch self {
         case .faultBegan(let fault): "FAULT    \(fault)"

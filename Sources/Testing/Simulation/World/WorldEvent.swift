@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// An event of the simulated world, as it really happened.
+/// An event in the simulation, as it really happened.
 package enum WorldEvent: Sendable {
     case faultBegan(Fault)
     case faultEnded(Fault)
@@ -16,7 +16,8 @@ package enum WorldEvent: Sendable {
     /// Writes are impossible on the host from now on.
     case fenceClosed(ApplicationID, RegionID, AgentID)
     case journalled(JournalRecord)
-    /// An agent reports as up what it had reported as down; so long before its last result the last bad one was there.
+    /// An agent reports a check as up that it had reported as down; `after` is the time from the last bad result to the
+    /// latest result.
     case cameUp(CheckID, of: RegionID, by: AgentID, after: Duration)
     /// An older copy of the store's disk was put back, under everybody who uses it.
     case storeWentBack
@@ -32,11 +33,11 @@ package enum WorldEvent: Sendable {
     case dnsWritten([DNSChange], by: ControllerID)
     /// A change came too late and was refused: `detail` has the reason.
     case dnsRefused([DNSChange], by: ControllerID, detail: String)
-    /// A notification to people, with the time at which the controller began to send it.
+    /// A notification to operators, with the time at which the controller began to send it.
     case told(Notification, by: ControllerID, since: Instant)
-    /// The service outside hears that the controllers live; the call began then.
+    /// The dead-man's switch receives a heartbeat; `since` is when the call began.
     case signOfLife(by: ControllerID, since: Instant)
-    /// The service outside has heard nothing for so long, and tells people.
+    /// The dead-man's switch has received no heartbeat for this long, and alerts operators.
     case alarmRaised(silence: Duration)
     case alarmOver
     /// Only in a run that is traced.
@@ -46,6 +47,6 @@ package enum WorldEvent: Sendable {
     case answered(OperatorName, OperatorAnswer?)
     /// A customer's write was acknowledged in the region.
     case written(ApplicationID, RegionID)
-    /// Acknowledged writes of this many and this span of time were not in the region that writes now.
+    /// This many acknowledged writes, spanning this time, were missing in the region that writes now.
     case writesLost(ApplicationID, RegionID, count: Int, span: Duration)
 }

@@ -9,7 +9,7 @@ extension FindingCode {
     package static let failsWithItsSource: FindingCode = "fails-with-its-source"
 }
 
-/// A check must be run somewhere, look at the region it is about, and not flap.
+/// A check must be run somewhere, probe the region it is about, and not flap.
 struct CheckRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.plan.checks.flatMap { thresholds($0) + places($0, context) } + number(context)
@@ -70,7 +70,7 @@ struct CheckRule: LintRule {
         return [Finding(.error, .tooManyChecks, at: LintContext.checks, message)]
     }
 
-    /// An agent runs the checks of all plans. Beyond the limit, regions are not watched, and nothing moves by itself.
+    /// An agent runs the checks of all plans. Beyond the limit, regions are not monitored, and nothing moves by itself.
     private func numberWithOthers(_ context: LintContext) -> [Finding] {
         let crowded = context.plan.regions.lazy.compactMap { region -> (region: RegionID, number: Int, most: Int)? in
             let number = context.plan.checksRun(in: region.id) + context.facts.checksOfOthers[region.id, default: 0]
@@ -110,7 +110,7 @@ extension Plan {
     }
 }
 
-/// An agent looks at databases of its own host: what it sees there says nothing about another region.
+/// An agent probes databases on its own host, which says nothing about another region.
 struct DatabaseCheckRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.plan.checks.filter { $0.uses.kind?.looksAtDatabase ?? false }.flatMap { check in

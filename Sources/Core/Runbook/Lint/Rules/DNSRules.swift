@@ -144,7 +144,7 @@ struct DNSNameRule: LintRule {
     }
 
     private func name(of placed: Placed) -> Finding? {
-        // Where it is missing, that is said of the group.
+        // A missing zone is reported on the group.
         let zone = placed.group.with.text("zone")
         let error: String? =
             if !HostName.isHostName(placed.name) || placed.name.utf8.count > Self.longestName {
@@ -191,7 +191,7 @@ struct DNSNameRule: LintRule {
     private static let longestName = 253 - 10
 }
 
-/// The zone's primary must outlive the region that the records lead away from (safety contract, 3.4).
+/// The zone's primary must outlive the region that the records move away from (safety contract, 3.4).
 struct DNSProviderRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.plan.dns.compactMap { group in
@@ -203,7 +203,7 @@ struct DNSProviderRule: LintRule {
         }
     }
 
-    /// Route 53 answers from everywhere, but takes changes in one region only.
+    /// Route 53 answers from everywhere, but accepts changes in one region only.
     private func changesInRegion(of group: DNSGroup, _ context: LintContext) -> Finding? {
         guard context.servingRegions.contains(where: { $0.id == Self.route53Region }) else { return nil }
         let message = "Route 53 takes changes in \(Self.route53Region) only; to survive its loss, write steered: true"

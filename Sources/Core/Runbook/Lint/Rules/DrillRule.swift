@@ -53,7 +53,7 @@ struct DrillRule: LintRule {
         return [Finding(.error, .drillWindow, at: path["window"], message)]
     }
 
-    /// What people may accept in an emergency is no price for a drill.
+    /// Data loss that is acceptable in an emergency is not acceptable for a drill.
     private func lossyPromotions(in scenario: Scenario, _ plan: Plan) -> [String] {
         let scenarios = [scenario] + [plan.failback].compactMap { $0 }.filter { $0.id != scenario.id }
         return scenarios.flatMap { scenario in

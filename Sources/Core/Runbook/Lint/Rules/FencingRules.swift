@@ -41,7 +41,7 @@ struct FencingRule: LintRule {
         }
     }
 
-    /// Agents may have the fence under the name that was meant.
+    /// Agents may have the fence under the correctly spelt name.
     private func misspelling(_ context: LintContext, _ agents: [LintFacts.Agent]) -> Finding? {
         let name = context.plan.application.rawValue
         let others = Set(agents.flatMap(\.fencesWithoutPlan)).map(\.rawValue).sorted()
@@ -146,7 +146,7 @@ extension CheckDefinition {
     }
 }
 
-/// Lists the steps for which no server refuses a late call: only the leader itself keeps from making one (rule S3).
+/// Lists the steps for which no server refuses a late call: only the leader's own check prevents one (rule S3).
 struct NotFencedRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap(\.uses).compactMap { use in

@@ -7,7 +7,7 @@ extension FindingCode {
     package static let reservedName: FindingCode = "reserved-name"
 }
 
-/// What steps and checks name must be in agents' files wherever they may have to run.
+/// The resources that steps and checks name must be in agent.yaml wherever they may have to run.
 struct HookRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         guard let agents = context.facts.agents else { return [] }
@@ -39,7 +39,7 @@ struct HookRule: LintRule {
         }
     }
 
-    /// Where every agent that has the hook has found out that it would fail.
+    /// Reports a hook that every agent with it expects to fail.
     private func failure(
         of hook: HookName,
         in region: RegionID,
@@ -104,8 +104,8 @@ struct HookRule: LintRule {
         }
     }
 
-    /// Of databases, services and parameters one agent of the region suffices. What another region has may be missing here on purpose, or
-    /// because its agents are away. ``BackupRule`` judges backups.
+    /// For databases, services and parameters, one agent of the region suffices. A resource of another region may be
+    /// missing here on purpose, or because its agents are offline. ``BackupRule`` covers backups.
     private func subjects(ofChecksIn context: LintContext, _ agents: [LintFacts.Agent]) -> [Finding] {
         context.plan.checks.flatMap { check -> [Finding] in
             guard let step = check.uses.kind?.ownersStep, step != .backupTest, let hook = step.hook(check.with) else {
@@ -131,7 +131,7 @@ extension [LintFacts.Agent] {
 }
 
 extension AgentStep {
-    /// The settings that the agent's file must have for this step.
+    /// The settings that agent.yaml must have for this step.
     fileprivate var detailsOfSubject: String {
         switch self {
         case .database(_, .fence), .database(_, .unfence): ", with its server"

@@ -95,8 +95,8 @@ struct MoveRule: LintRule {
     }
 }
 
-/// What a planned move does before the old region is fenced must not need the fence. What could be done there should be: then its
-/// failure interrupts nothing.
+/// A planned move's steps before the source region is fenced must not need the fence. Steps that could run there
+/// should, so their failure interrupts nothing.
 struct PreparationRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap { runbook in
@@ -139,7 +139,7 @@ struct PreparationRule: LintRule {
         }
     }
 
-    /// Steps for which the opening of the target waits, and that need nothing that waits for the fence.
+    /// Steps that delay opening the target and do not depend, even indirectly, on the fence.
     private func candidates(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
         let (steps, graph) = (runbook.scenario.runbook, runbook.graph)
         let mayPromote = context.mayPromoteByHook(in: runbook)
@@ -169,7 +169,7 @@ extension LintContext {
             || plan.scenario("switchover") == nil && plan.scenarios.first(where: \.movesRegion)?.id == scenario.id
     }
 
-    /// Whether the plan has a database that only a hook can make take writes.
+    /// Whether the plan has a database that only a hook can promote.
     fileprivate func mayPromoteByHook(in runbook: LintRunbook) -> Bool {
         runbook.steps(.promote).isEmpty && !plan.gauges(of: .replicationLag).isEmpty
     }
@@ -186,7 +186,7 @@ extension Step {
         case .agent(.hook): !mayPromote && isInTarget
         case .agent(.parameterSet): isInTarget
         case .approval, .agent(.backupTest): true
-        // A look at the target, or a message, is about what has been done by then.
+        // A verification or a notification refers to what has been done by then.
         case .controller, .agent(.database), .agent(.service), .activate, nil: false
         }
     }

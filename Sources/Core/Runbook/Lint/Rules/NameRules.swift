@@ -145,7 +145,7 @@ struct ReferenceRule: LintRule {
 }
 
 extension Finding {
-    /// A name that is none of those that can stand there.
+    /// The finding for an unknown name.
     static func unknown(
         _ code: FindingCode,
         _ noun: String,

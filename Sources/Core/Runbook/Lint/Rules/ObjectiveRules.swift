@@ -38,7 +38,7 @@ struct ObjectiveRule: LintRule {
         return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
     }
 
-    /// What a region wrote after its last report counts as lost, up to the end of the last lease that it may have
+    /// What a region wrote after its last report counts as lost, up to the end of the last lease that it may hold
     /// (safety contract, 3.2). So the gate may deny what the standby's own lag would allow.
     private func rpo(_ failovers: [LintRunbook], _ context: LintContext) -> [Finding] {
         let (plan, roundTrip) = (context.plan, context.facts.roundTrip)
@@ -89,7 +89,7 @@ struct ObjectiveRule: LintRule {
         return [Finding(.note, .failoverBound, at: runbook.path, text(bound) + rest)] + [slow].compactMap { $0 }
     }
 
-    /// At night a person has to wake up, read and think.
+    /// At night an operator needs time to wake up, read and think.
     private func haste(_ bound: RecoveryBound, _ runbook: LintRunbook, _ objectives: Objectives) -> Finding? {
         guard let rto = objectives.rto, let rest = bound.timeForPeople(by: objectives),
             rest < min(.seconds(600), rto / 4)
@@ -152,7 +152,7 @@ extension Duration {
     fileprivate var rounded: String { Duration.seconds((wholeMilliseconds + 999) / 1000).text }
 }
 
-/// An objective for the loss of data is kept only where something measures how far a standby is behind.
+/// An RPO is enforced only if a check measures replication lag.
 struct GaugeRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let gauges = context.plan.gauges(of: .replicationLag)
@@ -189,7 +189,7 @@ struct GaugeRule: LintRule {
     private static let lag = CheckDefinition.Measure.replicationLag.rawValue
 }
 
-/// Backups must outlive their region, be young enough, and be known to work.
+/// Backups must outlive their region, be recent enough, and be known to work.
 struct BackupRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.plan.checks.filter(\.isAboutBackups).flatMap { check in

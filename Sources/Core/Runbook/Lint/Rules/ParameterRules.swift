@@ -65,7 +65,7 @@ struct ParameterRule: LintRule {
 }
 
 extension ParameterType {
-    /// What to write for a text that is no such value, where that can be told.
+    /// A suggested replacement for an invalid value, if there is one.
     fileprivate func advice(instead text: String) -> String? {
         if self == .domain { return WebAddress(text).map { "write \($0.host)" } }
         guard self == .url, text.utf8.contains(where: { $0 > 0x7F }) else { return nil }
@@ -105,7 +105,7 @@ struct EndpointRule: LintRule {
         }
     }
 
-    /// Where a URL begins with an endpoint that is none, the mistake is in the endpoint.
+    /// If a URL begins with an endpoint that is not a URL, the mistake is in the endpoint.
     private func wrongBeginning(of value: Parameter, in region: PlannedRegion) -> Finding? {
         guard let name = value.scalarText?.prefixMatch(of: /\{\{\s*\w+\.endpoints\.([^\s}]+)\s*\}\}/)?.1,
             let endpoint = region.endpoints[String(name)], WebAddress(endpoint) == nil

@@ -12,7 +12,7 @@ extension FindingCode {
     package static let fileNameAsText: FindingCode = "file-name-as-text"
 }
 
-/// People must be told. (A channel without an address is a missing parameter.)
+/// Operators must be notified. (A channel without an address is a missing parameter.)
 struct CommunicationRule: LintRule {
     func findings(in context: LintContext) -> [Finding] { pages(context) + updates(context.plan.communications) }
 
@@ -69,7 +69,7 @@ struct CommunicationRule: LintRule {
 }
 
 extension Plan {
-    /// Whether a host stands in the region, or is a name that leads there while the application is active in it.
+    /// Whether a host is in the region, or is a name that points there while the application is active in it.
     fileprivate func leads(_ host: String, to region: PlannedRegion) -> Bool {
         let endpoints = region.endpoints.values.compactMap { WebAddress($0)?.host ?? HostAndPort($0)?.host }
         let records = dns.flatMap(\.records)
@@ -85,7 +85,7 @@ extension String {
     }
 }
 
-/// The people to be paged can be reached, and what customers are to read has a channel.
+/// Everyone to be paged must be reachable, and customer announcements need a channel.
 struct PeopleRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let plan = context.plan.communications
@@ -193,7 +193,7 @@ struct PeopleRule: LintRule {
     }
 }
 
-/// What people are to read is a text, and not the name of the file that has it.
+/// A message must be text, not the name of the file that contains it.
 struct FileNameRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let announcements = context.plan.communications.announcements.flatMap { announcement in

@@ -41,7 +41,7 @@ struct PromotionRule: LintRule {
         }
     }
 
-    /// Where agents do not say what they have.
+    /// The fallback for when agents do not report their databases.
     private func missing(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
         guard !context.knowsDatabases, runbook.steps(.promote).isEmpty, runbook.steps(.hook).isEmpty,
             context.plan.checks.contains(where: { $0.uses.kind?.readsReplication == true })
@@ -77,7 +77,8 @@ struct PromotionRule: LintRule {
 extension LintContext {
     fileprivate var knowsDatabases: Bool { facts.agents?.contains { !$0.databases.isEmpty } ?? false }
 
-    /// Those that take writes in the active region and not in that one, as far as agents can tell. A spare takes none in either.
+    /// The databases that accept writes in the active region but not in this one, as far as agents can tell. A spare
+    /// accepts none in either.
     fileprivate func databasesToPromote(in region: RegionID) -> [DatabaseName] {
         let active = plan.regions.filter { $0.role == .active }.map(\.id)
         let known = facts.agents ?? []
@@ -143,7 +144,8 @@ struct FenceRule: LintRule {
         }
     }
 
-    /// A fenced server tells where its log ends, and goes on sending it. Where the fence may fail, there may be none.
+    /// A fenced server reports its WAL end position and keeps streaming. If the fence step is allowed to fail, there
+    /// may be no position.
     private func hasty(in runbook: LintRunbook) -> [Finding] {
         let fences = runbook.steps(.fence).map(\.step).filter { $0.onFailure != .continue }.map(\.id)
         return runbook.steps(.promote).compactMap { step, path in

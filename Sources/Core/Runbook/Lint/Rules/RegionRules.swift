@@ -28,7 +28,7 @@ struct RoleRule: LintRule {
     }
 }
 
-/// A region without agents can neither be watched nor fenced. Most often its name is misspelt.
+/// A region without agents can neither be monitored nor fenced. Most often its name is misspelt.
 struct RegionWithoutAgentsRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         let named = Set(context.plan.regions.map(\.id))
@@ -48,7 +48,7 @@ struct RegionWithoutAgentsRule: LintRule {
     }
 }
 
-/// Controllers must survive the region they watch (safety contract, 3.3; failure F7).
+/// Controllers must survive the region they monitor (safety contract, 3.3; failure F7).
 struct ControllerRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         guard let controllers = context.facts.controllers, !controllers.isEmpty else { return [] }
@@ -56,7 +56,7 @@ struct ControllerRule: LintRule {
             + misplaced(controllers, context)
     }
 
-    /// A controller may stand in a region that no plan names; one of nearly the same name is a mistake.
+    /// A controller may run in a region that no plan names; one of nearly the same name is a mistake.
     private func misplaced(_ controllers: [ControllerID: RegionID], _ context: LintContext) -> [Finding] {
         let names = context.plan.regions.map(\.id.rawValue)
         return controllers.sorted { $0.key < $1.key }.compactMap { controller, region in

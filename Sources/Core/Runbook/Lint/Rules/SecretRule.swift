@@ -84,9 +84,9 @@ enum SecretText {
     /// Whether the value is not in the plan but looked up when it runs.
     static func isLookUp(_ text: String) -> Bool { (try? Template(text))?.onlyPath != nil }
 
-    /// Whether a word of the text is long and as mixed as keys are. Words that people write, even joined ones, change between upper
-    /// case, lower case and digits much more seldom than the 6 in 10 of random base64. Hexadecimal is not judged: digests
-    /// and commits, which plans may well name, look no different.
+    /// Whether a word of the text is long and as mixed as keys are. Human-written words, even joined ones, change
+    /// between upper case, lower case and digits much more seldom than the 6 in 10 of random base64. Hexadecimal is not
+    /// judged: digests and commits, which plans may well name, look no different.
     static func looksRandom(_ text: String) -> Bool {
         words(of: text).contains { word in
             let classes = word.utf8.map(Class.init)

@@ -55,7 +55,8 @@ struct CycleRule: LintRule {
     }
 }
 
-/// What each agent of a region does becomes a step of its own, named after the agent, and is undone by the same one.
+/// A step that runs on every agent of a region becomes one step per agent, named after it, and is undone by the same
+/// agent.
 struct EachAgentRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap(\.steps).flatMap { step, path in

@@ -82,7 +82,7 @@ extension TemplatePath {
         return Finding(.error, .notUpstream, at: place, message)
     }
 
-    /// Any region that can serve can become source, target or the region looked at.
+    /// Any region that can serve can become source, target or the region being probed.
     private func endpoint(_ name: String, at place: PlanPath, _ context: LintContext) -> Finding? {
         let without = context.servingRegions.filter { $0.endpoints[name] == nil }
         guard !without.isEmpty else { return nil }
@@ -117,7 +117,7 @@ struct ConditionRule: LintRule {
     }
 }
 
-/// Only what prints can give outputs, under names that can be looked up.
+/// Only steps that print can have outputs, and their names must be usable in templates.
 struct OutputRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap(\.steps).flatMap { step, path in

@@ -74,8 +74,8 @@ struct PositiveTimeRule: LintRule {
     }
 }
 
-/// A lease must survive lost reports, and a proposal must stay open until votes that wait for leases to end can come
-/// (safety contract, 3.1).
+/// A lease must survive lost reports, and a proposal must stay open until votes that wait for leases to expire can
+/// arrive (safety contract, 3.1).
 struct LeaseTimingRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.plan.fencing == .lease ? ttl(context) + deadline(context) : []
@@ -104,7 +104,7 @@ struct LeaseTimingRule: LintRule {
     }
 }
 
-/// Silence must be more than one lost report, and `confirm` long enough for good news to arrive.
+/// Silence must be more than one lost report, and `confirm` long enough for a passing result to arrive.
 struct DetectionTimingRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         silence(context.plan.detection) + confirm(context) + recover(context.plan.detection)
@@ -121,7 +121,7 @@ struct DetectionTimingRule: LintRule {
         return [Finding(.warning, .silenceTooShort, at: path, message)]
     }
 
-    /// Within `confirm` a second look from outside must be able to contradict the first.
+    /// Within `confirm` a second probe from a vantage region must be able to contradict the first.
     private func confirm(_ context: LintContext) -> [Finding] {
         let detection = context.plan.detection
         guard let slowest = context.vantageChecks.max(by: { $0.every < $1.every }) else { return [] }

@@ -12,8 +12,8 @@ extension FindingCode {
     package static let overlap: FindingCode = "overlapping-scenarios"
 }
 
-/// A scenario must start on a verdict that can mean it, and only when that has stood for long enough
-/// (safety contract, 3.2, 3.3).
+/// A scenario must trigger on a suitable verdict, and only once that has persisted long enough (safety contract, 3.2,
+/// 3.3).
 struct TriggerRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap {
@@ -149,7 +149,7 @@ struct AutomaticRule: LintRule {
     static let fewestAgents = 2
 }
 
-/// Which troubles have no scenario, and which have two, of which the second waits for the first.
+/// Reports verdicts that have no scenario, and those that have two, where the second waits for the first.
 struct CoverageRule: LintRule {
     func findings(in context: LintContext) -> [Finding] { gaps(context) + overlaps(context) }
 

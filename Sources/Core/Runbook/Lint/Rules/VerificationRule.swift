@@ -7,7 +7,8 @@ extension FindingCode {
     package static let startNotAwaited: FindingCode = "start-not-awaited"
 }
 
-/// After a change of DNS the target itself is verified first, since resolvers may still lead to the old side (rule C6).
+/// After a change of DNS the target itself is verified first, since resolvers may still point to the old side (rule
+/// C6).
 struct VerificationRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap { runbook in
@@ -26,7 +27,7 @@ struct VerificationRule: LintRule {
     /// The application's checks count from the end of the runbook on: if it is still starting then, the move pages as an outage.
     private func start(in runbook: LintRunbook, _ context: LintContext) -> [Finding] {
         guard runbook.scenario.movesRegion, let check = context.checkOfActiveApplication else { return [] }
-        // A port on which nothing listens fails each try at once.
+        // A port on which nothing listens fails each attempt at once.
         let waits = runbook.steps(.httpVerify).map { step, _ in step.backoffs }
         guard !waits.contains(where: { $0 >= Self.usualStart }) else { return [] }
         let message = """
