@@ -32,7 +32,7 @@ private final class JSONValue: Encoder, Encodable {
     private(set) var items: [JSONValue]?
     private var fields: [String: JSONValue]?
     /// The convenience keys added to the fields. A field of the same name wins.
-    private var neighbours: [String: JSONValue] = [:]
+    private var extraKeys: [String: JSONValue] = [:]
     /// Which case it is, if it is an enum with values.
     private var kind: String?
 
@@ -48,7 +48,7 @@ private final class JSONValue: Encoder, Encodable {
         // An event is an enum of enums, and has no other key than its subject.
         if value is JournalEvent, let (subject, event) = fields?.first, let kind = event.kind {
             self.kind = "\(subject).\(kind)"
-            neighbours = [:]
+            extraKeys = [:]
         }
     }
 
@@ -57,17 +57,17 @@ private final class JSONValue: Encoder, Encodable {
     func set(_ key: String, to field: JSONValue) { fields?[key] = field }
 
     /// Adds the convenience keys for a field.
-    func addNeighbours<Value: Encodable>(of key: String, _ value: Value, _ field: JSONValue) throws {
+    func addExtraKeys<Value: Encodable>(of key: String, _ value: Value, _ field: JSONValue) throws {
         if key.hasPrefix("_") {
             // Values of enums without a label are called _0, _1 and so on.
             let named = field.allFields ?? (value is any RawRepresentable ? [Self.noun(of: Value.self): field] : [:])
-            neighbours.merge(named) { first, _ in first }
+            extraKeys.merge(named) { first, _ in first }
         } else if let value = value as? EncodedDuration {
-            neighbours["\(key)_seconds"] = try JSONValue(Double(value.duration.wholeMilliseconds) / 1000)
+            extraKeys["\(key)_seconds"] = try JSONValue(Double(value.duration.wholeMilliseconds) / 1000)
         } else if let gate = value as? Denial.Gate {
-            neighbours["\(key)_name"] = try JSONValue(gate.name)
+            extraKeys["\(key)_name"] = try JSONValue(gate.name)
         } else if let kind = field.kind {
-            neighbours["\(key)_kind"] = try JSONValue(kind)
+            extraKeys["\(key)_kind"] = try JSONValue(kind)
         }
     }
 
@@ -78,7 +78,7 @@ private final class JSONValue: Encoder, Encodable {
         return words[(words.lastIndex(where: \.isUppercase) ?? words.startIndex)...].lowercased()
     }
 
-    private var allFields: [String: JSONValue]? { fields?.merging(neighbours) { field, _ in field } }
+    private var allFields: [String: JSONValue]? { fields?.merging(extraKeys) { field, _ in field } }
 
     func encode(to encoder: any Encoder) throws {
         if let allFields {
@@ -129,7 +129,7 @@ private struct Fields<Key: CodingKey>: KeyedEncodingContainerProtocol {
     func encode(_ field: some Encodable, forKey key: Key) throws {
         let encoded = try JSONValue(field)
         value.set(key.stringValue, to: encoded)
-        if !isOpen { try value.addNeighbours(of: key.stringValue, field, encoded) }
+        if !isOpen { try value.addExtraKeys(of: key.stringValue, field, encoded) }
     }
 
     func nestedContainer<Names: CodingKey>(keyedBy type: Names.Type, forKey key: Key) -> KeyedEncodingContainer<Names> {

@@ -43,7 +43,7 @@ package protocol HookRunner: Sendable {
     /// Runs the requested hook, or inspects its outcome, and streams its output.
     ///
     /// The same key never runs a command twice: a repeated request gets the status of the first.
-    func carryOut(_ order: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus
+    func carryOut(_ request: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus
 
     /// Terminates the hook's processes. The response to the original request reports that.
     func stop(_ key: HookKey) async

@@ -42,7 +42,7 @@ package protocol DNSSteering: Sendable {
     ///
     /// - Parameters:
     ///   - token: of the committed epoch.
-    ///   - override: the fingerprint of what a person saw and allows to be replaced.
+    ///   - override: the fingerprint of the records that an operator saw and approved for replacement.
     /// - Throws: why customers are not steered yet.
     func adopt(under token: DNSToken, override: DNSFingerprint?) async throws(PortError)
 

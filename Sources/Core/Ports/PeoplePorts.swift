@@ -32,7 +32,7 @@ package protocol LinkMaker: Sendable {
     /// - Parameters:
     ///   - incident: where it leads.
     ///   - begin: when the incident began: after a restore of the controllers, a new one may get the id of an old one.
-    ///   - channel: where people read it.
+    ///   - channel: where the page is sent.
     /// - Returns: a URL that no one can guess; `nil` for names that no URL can have.
     func link(to incident: IncidentID, since begin: Timestamp, on channel: ChannelID) -> String?
 }

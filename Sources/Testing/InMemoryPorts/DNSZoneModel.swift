@@ -62,18 +62,18 @@ extension DNSZoneModel {
     package func neighbours(of records: [DNSRecordKey]) -> [DNSNeighbour] {
         let known = Set(records.compactMap { key in DNSName(key.name).map { SetName(owner: $0, type: key.type) } })
         let names = Set(known.map(\.owner))
-        return sets.filter { names.contains($0.key.owner) && !known.contains($0.key) }.map { set, standing in
-            DNSNeighbour(name: set.owner.description, type: set.type.rawValue, values: standing.values)
+        return sets.filter { names.contains($0.key.owner) && !known.contains($0.key) }.map { set, recordSet in
+            DNSNeighbour(name: set.owner.description, type: set.type.rawValue, values: recordSet.values)
         }.sorted { $0.description < $1.description }
     }
 
     /// See ``DNSProvider/replace(_:)``. All of it, or nothing.
     package mutating func replace(_ changes: [DNSChange]) throws(PortError) {
-        let orders = try orders(for: changes)
-        for order in orders { try require(order) }
-        for order in orders {
-            sets[order.set] = order.wanted
-            tokens[order.tokenName] = order.token
+        let updates = try updates(for: changes)
+        for update in updates { try require(update) }
+        for update in updates {
+            sets[update.set] = update.wanted
+            tokens[update.tokenName] = update.token
         }
     }
 
@@ -97,7 +97,7 @@ extension DNSZoneModel {
     }
 
     /// A validated change.
-    private struct Order {
+    private struct Update {
         var set: SetName
         var tokenName: DNSName
         var expected: [String]
@@ -106,18 +106,18 @@ extension DNSZoneModel {
         var token: String
     }
 
-    private func orders(for changes: [DNSChange]) throws(PortError) -> [Order] {
+    private func updates(for changes: [DNSChange]) throws(PortError) -> [Update] {
         guard !changes.isEmpty else { throw PortError(.rejected, "an update of \(name) without changes is refused") }
-        var orders: [Order] = []
+        var updates: [Update] = []
         for change in changes {
-            let order = try order(for: change)
-            try requireCompatible(order, with: orders)
-            orders.append(order)
+            let update = try update(for: change)
+            try requireCompatible(update, with: updates)
+            updates.append(update)
         }
-        return orders
+        return updates
     }
 
-    private func order(for change: DNSChange) throws(PortError) -> Order {
+    private func update(for change: DNSChange) throws(PortError) -> Update {
         let key = change.expected.key
         let (owner, tokenName) = try place(of: key)
         let wanted = try canonical(change.values, of: key)
@@ -127,7 +127,7 @@ extension DNSZoneModel {
         guard change.ttl.components.attoseconds == 0, Int32(exactly: change.ttl.components.seconds) ?? -1 >= 0 else {
             throw PortError(.rejected, "\(key) cannot have the TTL \(change.ttl.text)")
         }
-        return Order(
+        return Update(
             set: SetName(owner: owner, type: key.type),
             tokenName: tokenName,
             expected: try canonical(change.expected.values, of: key),
@@ -144,28 +144,28 @@ extension DNSZoneModel {
     }
 
     /// One message names a record set once, gives a name one token, and never an alias beside other records.
-    private func requireCompatible(_ order: Order, with others: [Order]) throws(PortError) {
-        for other in others where other.set.owner == order.set.owner {
-            guard other.set.type != order.set.type, ![other.set.type, order.set.type].contains(.cname) else {
+    private func requireCompatible(_ update: Update, with others: [Update]) throws(PortError) {
+        for other in others where other.set.owner == update.set.owner {
+            guard other.set.type != update.set.type, ![other.set.type, update.set.type].contains(.cname) else {
                 throw PortError(
                     .rejected,
-                    "\(order.set.owner) stands twice in one update, or as an alias beside records"
+                    "\(update.set.owner) stands twice in one update, or as an alias beside records"
                 )
             }
-            guard (other.token, other.expectedToken) == (order.token, order.expectedToken) else {
-                throw PortError(.rejected, "the records of \(order.set.owner) must have one token, old and new")
+            guard (other.token, other.expectedToken) == (update.token, update.expectedToken) else {
+                throw PortError(.rejected, "the records of \(update.set.owner) must have one token, old and new")
             }
         }
     }
 
-    private func require(_ order: Order) throws(PortError) {
-        let stands = sets[order.set]?.values ?? []
-        let hinders = DNSRecordType.allCases.contains { type in
-            let isOther = type != order.set.type && (type == .cname || order.set.type == .cname)
-            return isOther && sets[SetName(owner: order.set.owner, type: type)] != nil
+    private func require(_ update: Update) throws(PortError) {
+        let current = sets[update.set]?.values ?? []
+        let conflicts = DNSRecordType.allCases.contains { type in
+            let isOther = type != update.set.type && (type == .cname || update.set.type == .cname)
+            return isOther && sets[SetName(owner: update.set.owner, type: type)] != nil
         }
-        guard stands == order.expected, !hinders, tokens[order.tokenName] == order.expectedToken else {
-            throw PortError(.conditionFailed, "a record or token of \(order.set.owner) is no longer what was read")
+        guard current == update.expected, !conflicts, tokens[update.tokenName] == update.expectedToken else {
+            throw PortError(.conditionFailed, "a record or token of \(update.set.owner) is no longer what was read")
         }
     }
 }

@@ -25,7 +25,7 @@ package final class InMemoryCoordinationStore: CoordinationStore {
         feed = SnapshotFeed(coordination.snapshot)
     }
 
-    // MARK: - What a test looks at and turns
+    // MARK: - Test controls
 
     package var journal: [JournalRecord] { state.withLock { $0.journal } }
 

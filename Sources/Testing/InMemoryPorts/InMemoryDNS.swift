@@ -37,7 +37,7 @@ package final class InMemoryDNSProvider: DNSProvider {
         state = Mutex(State(primary: zone))
     }
 
-    // MARK: - What a test looks at and turns
+    // MARK: - Test controls
 
     /// The zone as the primary has it.
     package var zone: DNSZoneModel { state.withLock { $0.primary } }

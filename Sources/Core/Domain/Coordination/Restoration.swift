@@ -13,7 +13,7 @@ package struct Restoration: Hashable, Codable, Sendable {
     package var controllers: ControllerSetDescription
 
     /// - Parameters:
-    ///   - names: the persons who restore it.
+    ///   - names: the operators who restore it.
     ///   - reason: the reason that they give.
     ///   - floor: a number that is at least as high as all earlier ones.
     ///   - controllers: the voting members from now on.
@@ -75,7 +75,7 @@ extension CoordinationState {
     /// Continues from this state, which may be an old one.
     ///
     /// - Parameters:
-    ///   - restoration: the persons, the reason, and the floor of all numbers.
+    ///   - restoration: the operators, the reason, and the floor of all numbers.
     ///   - time: the present time.
     ///   - controller: the controller on whose machine it runs.
     /// - Returns: the record for the end of the journal.

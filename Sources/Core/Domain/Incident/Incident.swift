@@ -131,10 +131,10 @@ package struct LinkAcknowledgement: Hashable, Codable, Sendable {
     package var channel: ChannelID
     package var by: OperatorName
 
-    package init(of incident: IncidentID, on channel: ChannelID, by person: OperatorName) {
+    package init(of incident: IncidentID, on channel: ChannelID, by operatorName: OperatorName) {
         self.incident = incident
         self.channel = channel
-        by = person
+        by = operatorName
     }
 }
 

@@ -55,8 +55,8 @@ package struct Acknowledgement: Hashable, Sendable {
     package var by: OperatorName
     package var at: Timestamp
 
-    package init(by person: OperatorName, at time: Timestamp) {
-        by = person
+    package init(by operatorName: OperatorName, at time: Timestamp) {
+        by = operatorName
         at = time
     }
 }

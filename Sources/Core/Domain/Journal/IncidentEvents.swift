@@ -49,7 +49,7 @@ extension IncidentEvent {
         case .noted(let id, let text, nil, _): "incident \(id): \(text)"
         case .acknowledged(let id, let by, let channel):
             "incident \(id) acknowledged by \(by)" + (channel.map { " through \($0)" } ?? "")
-        case .handedOver(let id, let person, let by): "incident \(id) handed over to \(person) by \(by)"
+        case .handedOver(let id, let operatorName, let by): "incident \(id) handed over to \(operatorName) by \(by)"
         case .escalated(let id, _, let channels):
             "incident \(id) escalated to \(channels.map(\.rawValue).joined(separator: ", "))"
         case .announced(let id, _, let channel, let text, _):

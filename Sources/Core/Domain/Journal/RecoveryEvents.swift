@@ -79,7 +79,7 @@ extension FreezeEvent {
 package enum ExecutionEvent: Hashable, Codable, Sendable {
     case started(ExecutionHeader)
     /// - Parameters:
-    ///   - agent: the agent that gets the order; `nil` if the controller carries it out itself, or if no agent can.
+    ///   - agent: the agent that receives the request; `nil` if the controller runs the step itself, or if no agent can.
     ///   - ledger: the ledger in which that agent will record it; `nil` if unknown.
     case stepStarted(
         execution: ExecutionID,
@@ -128,7 +128,7 @@ extension ExecutionEvent {
         switch self {
         case .stepRetried(_, _, let by, _): by
         case .stepSkipped(_, _, let by, _), .aborted(_, let by, _): by
-        case .started(let header): header.personsOrder?.by
+        case .started(let header): header.operatorRequest?.by
         case .stepStarted, .stepEnded, .stepPassedOver, .ended: nil
         }
     }
@@ -151,11 +151,11 @@ extension ExecutionEvent {
 }
 
 extension ExecutionHeader {
-    fileprivate var personsOrder: Attribution? { order ?? preparing?.order }
+    fileprivate var operatorRequest: Attribution? { order ?? preparing?.order }
 
     fileprivate var beginning: String {
         let occasion = drill.map { "drill \($0)" } ?? kind.rawValue
-        let order = personsOrder.map { " by \($0.by): \($0.reason)" } ?? ""
+        let order = operatorRequest.map { " by \($0.by): \($0.reason)" } ?? ""
         let time = preparing == nil ? "" : " before \(source) is fenced"
         return "\(id): runbook \(scenario) begins\(time) (\(occasion), \(source) to \(target), epoch \(epoch))\(order)"
     }
@@ -206,16 +206,16 @@ extension ExposureEvent {
     var summary: String {
         switch self {
         case .hourEnded(let start, let exposures):
-            let told = exposures.filter { $0.exceeded > .zero || $0.unknown > .zero }
-            let more = told.count > Self.mostTold ? ["\(told.count - Self.mostTold) more"] : []
-            let texts = told.prefix(Self.mostTold).map(\.summary) + more
+            let notable = exposures.filter { $0.exceeded > .zero || $0.unknown > .zero }
+            let more = notable.count > Self.maxListed ? ["\(notable.count - Self.maxListed) more"] : []
+            let texts = notable.prefix(Self.maxListed).map(\.summary) + more
             return
                 "possible data loss in the hour from \(start): \(texts.isEmpty ? "within the objective" : texts.joined(separator: "; "))"
         }
     }
 
     /// Keeps the summary line readable.
-    private static var mostTold: Int { 3 }
+    private static var maxListed: Int { 3 }
 }
 
 /// The data loss that a failure of one application's active region would have caused in one hour.

@@ -68,16 +68,16 @@ extension Metrics {
         gauge("certificate_expiry_timestamp_seconds", "When a certificate ends.", ["certificate": certificate], seconds)
     }
 
-    package mutating func add(_ supplies: [HostResource]) {
-        for supply in supplies {
-            let labels: Labels = ["supply": supply.subject]
+    package mutating func add(_ resources: [HostResource]) {
+        for resource in resources {
+            let labels: Labels = ["supply": resource.subject]
             gauge(
                 "supply_left_ratio",
                 "What is left of a disk, connections or a slot's log.",
                 labels,
-                supply.percentLeft / 100
+                resource.percentLeft / 100
             )
-            gauge("supply_enough_ratio", "Below this it runs out.", labels, supply.enough / 100)
+            gauge("supply_enough_ratio", "Below this it runs out.", labels, resource.enough / 100)
         }
     }
 }

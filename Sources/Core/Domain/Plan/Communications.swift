@@ -120,8 +120,8 @@ package struct Announcement: Hashable, Codable, Sendable {
     ///
     /// - Parameters:
     ///   - application: fills in `{{application}}`.
-    ///   - isOver: whether they have it again.
-    ///   - downtime: how long they have been without it; fills in `{{downtime}}`.
+    ///   - isOver: whether service is restored.
+    ///   - downtime: how long the outage has lasted; fills in `{{downtime}}`.
     /// - Returns: the text, of one line or more.
     package func words(about application: ApplicationID, isOver: Bool, downtime: Duration) -> String {
         let length = max(downtime.brief, .seconds(60))

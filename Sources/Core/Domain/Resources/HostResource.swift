@@ -27,15 +27,15 @@ package struct ResourceTracker: Sendable {
     /// - Returns: the resources that are running low.
     package mutating func shortages(of supplies: [HostResource]) -> [Shortage] {
         var found: [String: Double] = [:]
-        let shortages = supplies.compactMap { supply -> Shortage? in
-            let left = supply.percentLeft
+        let shortages = supplies.compactMap { resource -> Shortage? in
+            let left = resource.percentLeft
             // Hysteresis: only a clear improvement counts.
-            let before = steps[supply.subject].flatMap { left < $0 * 1.2 ? $0 : nil }
-            let reached = Self.steps.filter { $0 <= supply.enough }.first { left < $0 }
+            let before = steps[resource.subject].flatMap { left < $0 * 1.2 ? $0 : nil }
+            let reached = Self.steps.filter { $0 <= resource.enough }.first { left < $0 }
             guard let step = [before, reached].compactMap(\.self).min() else { return nil }
-            found[supply.subject] = step
+            found[resource.subject] = step
             let rest = left > 0 ? "less than \(Int(step)) % is left" : "nothing is left"
-            return Shortage(supply.subject, "\(rest): \(supply.advice)")
+            return Shortage(resource.subject, "\(rest): \(resource.advice)")
         }
         steps = found
         return shortages

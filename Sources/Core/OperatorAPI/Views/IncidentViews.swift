@@ -70,7 +70,7 @@ package struct FollowUpsView: Hashable, Codable, Sendable {
             application: ApplicationID,
             version: PlanVersion,
             reviewedVersion: PlanVersion?,
-            reviewedBy person: OperatorName?,
+            reviewedBy operatorName: OperatorName?,
             reviewedAt time: Timestamp?,
             due: Timestamp?,
             changes: [String]? = nil
@@ -78,7 +78,7 @@ package struct FollowUpsView: Hashable, Codable, Sendable {
             self.application = application
             self.version = version
             self.reviewedVersion = reviewedVersion
-            reviewedBy = person
+            reviewedBy = operatorName
             reviewedAt = time
             self.due = due
             self.changes = changes

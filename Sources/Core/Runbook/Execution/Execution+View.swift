@@ -69,11 +69,11 @@ extension Execution {
                 return "\(progress.isBeingUndone ? "undoing " : "")\(progress.step.id) \(text)"
             }
             guard needsPerson(progress) else { return nil }
-            let order = state.mayTryAgain(isCompensation: progress.isBeingUndone) ? "retry" : "skip"
+            let verb = state.mayTryAgain(isCompensation: progress.isBeingUndone) ? "retry" : "skip"
             let place = state.header.preparing == nil ? "" : ", and \(state.header.source) stays active"
             return "a person: \(progress.step.id) \(choiceText(of: progress))\(place); "
-                + "holdfast executions \(order) \(id) \(progress.step.id) --reason …"
-                + (order == "retry" ? "; or skip it, or abort \(id)" : "; or abort \(id)")
+                + "holdfast executions \(verb) \(id) \(progress.step.id) --reason …"
+                + (verb == "retry" ? "; or skip it, or abort \(id)" : "; or abort \(id)")
                 + (state.header.isMove && state.header.preparing == nil ? " (that does not go back)" : "")
         }
     }
@@ -166,7 +166,7 @@ extension Stage {
         case .waiting, .running: nil
         case .succeeded(let summary): summary
         case .betweenTries(let reason), .failed(let reason), .inDoubt(let reason), .passedOver(let reason): reason
-        case .skipped(let person, let reason): "skipped\(person.byline): \(reason)"
+        case .skipped(let operatorName, let reason): "skipped\(operatorName.byline): \(reason)"
         }
     }
 }

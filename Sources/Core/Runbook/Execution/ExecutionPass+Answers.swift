@@ -26,16 +26,20 @@ extension ExecutionPass {
         case .stillRunning:
             // It is running after all: it gets its full timeout again, and is stopped when that expires.
             let isOverdue = now.instant >= watch.deadline
-            lookAgain(watch, until: isOverdue && watch.isToldToStop ? watch.giveUpAt : nil, seen: "it is still running")
+            inspectAgain(
+                watch,
+                until: isOverdue && watch.isToldToStop ? watch.giveUpAt : nil,
+                seen: "it is still running"
+            )
             if isOverdue { checkTime(of: key.step) }
         case .unknown(let reason):
             if watch.order.isSafeToRepeat {
                 conclude(watch, with: resultOfSafeDoubt(watch, reason: reason))
             } else {
-                lookAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
+                inspectAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
             }
         case .unreachable(let reason):
-            lookAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
+            inspectAgain(watch, until: watch.giveUpAt ?? now.instant + Watch.longestDoubt, seen: reason)
         }
     }
 
@@ -52,7 +56,7 @@ extension ExecutionPass {
 
     /// An agent that does not know now is unlikely to know later, so an operator is asked long before the step's
     /// timeout.
-    private mutating func lookAgain(_ watch: Watch, until giveUpAt: Instant?, seen: String) {
+    private mutating func inspectAgain(_ watch: Watch, until giveUpAt: Instant?, seen: String) {
         let step = watch.order.key.step
         if let giveUpAt, now.instant >= giveUpAt {
             return conclude(watch, with: .inDoubt(reason: "\(watch.reasonOfDoubt); inspection: \(seen)"))
@@ -137,7 +141,7 @@ extension ExecutionPass {
     /// Handles the expired timers of an attempt in progress.
     mutating func checkTime(of step: StepID) {
         guard let watch = execution.watches[step] else { return }
-        if watch.giveUpAt == nil, now.instant >= watch.deadline { return takeTooLong(watch) }
+        if watch.giveUpAt == nil, now.instant >= watch.deadline { return handleTimeout(watch) }
         switch watch.mode {
         case .performing, .asking: break
         case .looking(let answerBy):
@@ -148,7 +152,7 @@ extension ExecutionPass {
         }
     }
 
-    private mutating func takeTooLong(_ watch: Watch) {
+    private mutating func handleTimeout(_ watch: Watch) {
         let step = watch.order.key.step
         if watch.mode == .asking {
             return conclude(watch, with: .failed(reason: "nobody answered within \(watch.order.timeout.text)"))
@@ -211,7 +215,7 @@ extension StepProgress {
     fileprivate var reasonNotUndone: String? {
         switch compensation.stage {
         case .failed(let reason): "\(step.id) (\(reason))"
-        case .skipped(let person, let reason): "\(step.id) (skipped\(person.byline): \(reason))"
+        case .skipped(let operatorName, let reason): "\(step.id) (skipped\(operatorName.byline): \(reason))"
         case .waiting, .running, .betweenTries, .succeeded, .inDoubt, .passedOver: nil
         }
     }

@@ -2,9 +2,9 @@ import Domain
 
 extension ExecutionPass {
     /// Stops what runs and lets nothing more start.
-    mutating func abort(by person: OperatorName?, reason: String) {
+    mutating func abort(by operatorName: OperatorName?, reason: String) {
         guard !state.isAborting else { return refuse("\(state.phase.text); it ends when nothing runs any more") }
-        record(.execution(.aborted(execution: header.id, by: person, reason: reason)))
+        record(.execution(.aborted(execution: header.id, by: operatorName, reason: reason)))
         for step in execution.watches.keys.sorted() {
             if let watch = execution.watches[step], watch.mode != .asking { stop(watch) }
         }
@@ -34,18 +34,18 @@ extension ExecutionPass {
     }
 
     /// Retries a step, or a compensation while the runbook is being undone, with a fresh retry budget.
-    mutating func retry(_ step: StepID, by person: OperatorName, reason: String) {
-        forEachPart(of: step) { $0.retryPart($1, by: person, reason: reason) }
+    mutating func retry(_ step: StepID, by operatorName: OperatorName, reason: String) {
+        forEachPart(of: step) { $0.retryPart($1, by: operatorName, reason: reason) }
     }
 
-    private mutating func retryPart(_ step: StepID, by person: OperatorName, reason: String) {
+    private mutating func retryPart(_ step: StepID, by operatorName: OperatorName, reason: String) {
         guard let (progress, track) = meant(step, verb: "tried again") else { return }
         switch track.stage {
         case .failed, .inDoubt, .betweenTries:
             if case .compensating = state.phase, !state.isCompensationMeant(of: progress) {
                 return refuse("\(state.phase.text), so that \(step) is not tried again; skip it, or abort")
             }
-            record(.execution(.stepRetried(execution: header.id, step: step, by: person, reason: reason)))
+            record(.execution(.stepRetried(execution: header.id, step: step, by: operatorName, reason: reason)))
         case .waiting, .running, .succeeded, .passedOver, .skipped:
             refuse("step \(step) is \(track.stage.name); only one that failed or is in doubt can be tried again")
         }
@@ -53,11 +53,11 @@ extension ExecutionPass {
 
     /// Marks a step as done, or a compensation during rollback. The step must already have been reached: otherwise its
     /// dependents would overtake its dependencies, even an approval.
-    mutating func skip(_ step: StepID, by person: OperatorName, reason: String) {
-        forEachPart(of: step) { $0.skipPart($1, by: person, reason: reason) }
+    mutating func skip(_ step: StepID, by operatorName: OperatorName, reason: String) {
+        forEachPart(of: step) { $0.skipPart($1, by: operatorName, reason: reason) }
     }
 
-    private mutating func skipPart(_ step: StepID, by person: OperatorName, reason: String) {
+    private mutating func skipPart(_ step: StepID, by operatorName: OperatorName, reason: String) {
         guard let (progress, track) = meant(step, verb: "skipped") else { return }
         switch track.stage {
         case .waiting, .betweenTries, .failed, .inDoubt:
@@ -67,7 +67,7 @@ extension ExecutionPass {
             if state.phase == .forward, track.stage == .waiting {
                 return refuse("step \(step) has not begun; one that failed or is in doubt can be skipped")
             }
-            record(.execution(.stepSkipped(execution: header.id, step: step, by: person, reason: reason)))
+            record(.execution(.stepSkipped(execution: header.id, step: step, by: operatorName, reason: reason)))
         case .running:
             let question = progress.openQuestion.map { "approve or reject \($0.id)" }
             refuse("step \(step) is running; \(question ?? "wait for it, or abort the execution")")
@@ -108,26 +108,26 @@ extension ExecutionPass {
 extension ExecutionPass {
     /// Requests approval for a step that `uses: approval`. The question's ID is derived from the attempt's key, so
     /// asking again after a crash asks the same question.
-    mutating func ask(_ order: StepRequest, deadline: Instant) {
-        let key = order.key
+    mutating func ask(_ request: StepRequest, deadline: Instant) {
+        let key = request.key
         let question = Question(
             id: QuestionID("\(key.execution)-\(key.step)-\(key.attempt)"),
             application: header.application,
             subject: .step(key.execution, key.step),
-            text: order.action.with["question"]?.scalarText ?? "May \(header.scenario) go on at \(key.step)?",
+            text: request.action.with["question"]?.scalarText ?? "May \(header.scenario) go on at \(key.step)?",
             incident: header.incident
         )
-        execution.watches[key.step] = Watch(order: order, mode: .asking, deadline: deadline)
+        execution.watches[key.step] = Watch(order: request, mode: .asking, deadline: deadline)
         record(.question(.asked(question)))
         self.order(.ask(question))
     }
 
-    mutating func takeAnswer(to id: QuestionID, isApproved: Bool, by person: OperatorName, reason: String) {
+    mutating func takeAnswer(to id: QuestionID, isApproved: Bool, by operatorName: OperatorName, reason: String) {
         guard let index = state.index(ofQuestion: id), state.steps[index].isRunning else {
             outcome.refusal = "question \(id) is not open; see holdfast executions show \(header.id)"
             return
         }
-        record(.question(.answered(question: id, isApproved: isApproved, by: person, reason: reason)))
+        record(.question(.answered(question: id, isApproved: isApproved, by: operatorName, reason: reason)))
     }
 
     /// Ends the approval steps that have their answer, and those whose answer no longer matters.
@@ -135,8 +135,8 @@ extension ExecutionPass {
         for step in execution.watches.keys.sorted() {
             guard let watch = execution.watches[step], watch.mode == .asking else { continue }
             switch state.progress(of: step)?.approval {
-            case .answered(let isApproved, let person, let reason)?:
-                let said = "\(isApproved ? "approved" : "rejected") by \(person): \(reason)"
+            case .answered(let isApproved, let operatorName, let reason)?:
+                let said = "\(isApproved ? "approved" : "rejected") by \(operatorName): \(reason)"
                 conclude(watch, with: isApproved ? .succeeded(outputs: [:], summary: said) : .refused(reason: said))
             case .asked?, nil:
                 guard !state.mayTryAgain(isCompensation: watch.order.isCompensation) else { continue }
@@ -163,7 +163,7 @@ extension ExecutionState.Phase {
         switch self {
         case .forward: "the execution goes on"
         case .compensating(let step): "the execution is being undone because \(step) failed"
-        case .aborting(let person, let reason): "the execution is being aborted\(person.byline): \(reason)"
+        case .aborting(let operatorName, let reason): "the execution is being aborted\(operatorName.byline): \(reason)"
         case .ended(let outcome, let reason): "the execution has ended (\(outcome.rawValue)): \(reason)"
         }
     }

@@ -25,17 +25,17 @@ struct ExecutionPass {
         case .woke: wake()
         case .ended(let key, let result): takeResult(result, of: key)
         case .inspected(let key, let inspection): takeInspection(inspection, of: key)
-        case .answered(let question, let isApproved, let person, let reason):
-            takeAnswer(to: question, isApproved: isApproved, by: person, reason: reason)
-        case .abortRequested(let person, let reason): abort(by: person, reason: reason)
-        case .retryRequested(let step, let person, let reason): retry(step, by: person, reason: reason)
-        case .skipRequested(let step, let person, let reason): skip(step, by: person, reason: reason)
+        case .answered(let question, let isApproved, let operatorName, let reason):
+            takeAnswer(to: question, isApproved: isApproved, by: operatorName, reason: reason)
+        case .abortRequested(let operatorName, let reason): abort(by: operatorName, reason: reason)
+        case .retryRequested(let step, let operatorName, let reason): retry(step, by: operatorName, reason: reason)
+        case .skipRequested(let step, let operatorName, let reason): skip(step, by: operatorName, reason: reason)
         case .superseded(let epoch): giveWay(to: epoch)
         case .gatesSeen(let denial): endPreparation(denial)
         case .preempted(let reason): endAtOnce(reason)
         }
         goOn()
-        askForWaking()
+        scheduleWakeUp()
     }
 
     /// Adds a record and applies it to the state.
@@ -60,11 +60,11 @@ struct ExecutionPass {
     }
 
     /// Requests a wake-up for the earliest deadline, unless one is already requested.
-    private mutating func askForWaking() {
+    private mutating func scheduleWakeUp() {
         guard execution.ending == nil else { return }
         let instants =
             execution.watches.values.map(\.nextInstant) + state.upcoming.compactMap(beginsAt)
-            + [execution.writesAwaitedUntil.map { min($0, now.instant + Self.betweenLooks) }].compactMap { $0 }
+            + [execution.writesAwaitedUntil.map { min($0, now.instant + Self.writeCheckInterval) }].compactMap { $0 }
         guard let next = instants.min(), next != execution.wakesAt else { return }
         execution.wakesAt = next
         // Inserted first, so a caller that answers an effect synchronously does not mistake this for newer than the
@@ -85,15 +85,15 @@ extension ExecutionPass {
             if !isCompensation, let unmet = try unmetCondition(of: progress) {
                 return record(.execution(.stepPassedOver(execution: header.id, step: progress.step.id, reason: unmet)))
             }
-            var order = try stepOrder(of: progress, attempt: attempt, isCompensation: isCompensation)
-            let agent = execution.hookAgents.agent(for: order.action, only: progress.step.agent)
-            if agent == nil, !isCompensation, let own = order.onlyAgent, isDoneByOthers(progress, order.action) {
+            var request = try stepOrder(of: progress, attempt: attempt, isCompensation: isCompensation)
+            let agent = execution.hookAgents.agent(for: request.action, only: progress.step.agent)
+            if agent == nil, !isCompensation, let own = request.onlyAgent, isDoneByOthers(progress, request.action) {
                 let absence = "\(own) is not connected"
                 return record(
                     .execution(.stepSkipped(execution: header.id, step: progress.step.id, by: nil, reason: absence))
                 )
             }
-            (order.agent, order.ledger) = (agent?.id, agent?.ledger)
+            (request.agent, request.ledger) = (agent?.id, agent?.ledger)
             record(
                 .execution(
                     .stepStarted(
@@ -101,15 +101,15 @@ extension ExecutionPass {
                         step: progress.step.id,
                         attempt: attempt,
                         isCompensation: isCompensation,
-                        agent: order.agent,
-                        ledger: order.ledger
+                        agent: request.agent,
+                        ledger: request.ledger
                     )
                 )
             )
-            let deadline = now.instant.advanced(by: order.timeout)
-            if order.isApproval { return ask(order, deadline: deadline) }
-            execution.watches[progress.step.id] = Watch(order: order, mode: .performing, deadline: deadline)
-            self.order(.perform(order))
+            let deadline = now.instant.advanced(by: request.timeout)
+            if request.isApproval { return ask(request, deadline: deadline) }
+            execution.watches[progress.step.id] = Watch(order: request, mode: .performing, deadline: deadline)
+            self.order(.perform(request))
         } catch {
             // It never began, so there is an end without a start and nothing to inspect after a crash.
             end(index, attempt, isCompensation, with: .refused(reason: error.reason))
@@ -218,10 +218,10 @@ extension ExecutionPass {
         if let next = upcoming.first(where: isDue) {
             begin(next)
         } else if state.hasDoneEveryStep {
-            if !state.isPrepared { endWhenWritten() }
+            if !state.isPrepared { endWhenWritable() }
         } else if upcoming.isEmpty, !state.steps.contains(where: \.isRunning) {
-            let waitsForPerson = state.isHalted || state.steps.contains(where: \.isInDoubt)
-            if !waitsForPerson { endStuck() } else if state.endsWhenHalted { endFailedDrill() }
+            let waitsForOperator = state.isHalted || state.steps.contains(where: \.isInDoubt)
+            if !waitsForOperator { endStuck() } else if state.endsWhenHalted { endFailedDrill() }
         }
     }
 
@@ -237,16 +237,16 @@ extension ExecutionPass {
     }
 
     /// A move has succeeded when customers can write in the target. Agents see that a few seconds later.
-    private mutating func endWhenWritten() {
+    private mutating func endWhenWritable() {
         guard header.isMove, let refusal = execution.refusedWrites else { return endForward() }
-        let end = execution.writesAwaitedUntil ?? now.instant + Self.patienceWithWrites
+        let end = execution.writesAwaitedUntil ?? now.instant + Self.writeTimeout
         execution.writesAwaitedUntil = end
         guard now.instant >= end else { return }
         self.end(.failed, reason: "every step is done, but no write works in \(header.target): \(refusal)")
     }
 
-    private static var patienceWithWrites: Duration { .seconds(20) }
-    private static var betweenLooks: Duration { .seconds(1) }
+    private static var writeTimeout: Duration { .seconds(20) }
+    private static var writeCheckInterval: Duration { .seconds(1) }
 
     private mutating func endForward() {
         let flaws = state.steps.compactMap(\.flaw)
@@ -303,7 +303,7 @@ extension StepProgress {
         switch forward.stage {
         case .failed(let reason): "\(step.id) failed: \(reason)"
         case .inDoubt(let reason): "\(step.id) is in doubt: \(reason)"
-        case .skipped(let person, let reason): "\(step.id) was skipped\(person.byline): \(reason)"
+        case .skipped(let operatorName, let reason): "\(step.id) was skipped\(operatorName.byline): \(reason)"
         case .waiting, .running, .betweenTries, .succeeded, .passedOver: nil
         }
     }
@@ -340,14 +340,14 @@ extension ExecutionPass {
     private mutating func resumeTry(_ index: Int, isCompensation: Bool) {
         let progress = state.steps[index]
         do {
-            let order = try stepOrder(of: progress, attempt: progress.attempt, isCompensation: isCompensation)
-            let deadline = deadline(of: progress.track(isCompensation: isCompensation), order)
-            if order.isApproval { return resumeQuestion(order, progress, deadline: deadline) }
+            let request = try stepOrder(of: progress, attempt: progress.attempt, isCompensation: isCompensation)
+            let deadline = deadline(of: progress.track(isCompensation: isCompensation), request)
+            if request.isApproval { return resumeQuestion(request, progress, deadline: deadline) }
             if isPlanted(.interruptedStepsAreNotInspected) {
                 return end(index, progress.attempt, isCompensation, with: .interrupted(reason: "it was under way"))
             }
             execution.watches[progress.step.id] = Watch(
-                order: order,
+                order: request,
                 mode: .performing,
                 deadline: deadline,
                 doubt: .interrupted
@@ -364,22 +364,23 @@ extension ExecutionPass {
         }
     }
 
-    private mutating func resumeQuestion(_ order: StepRequest, _ progress: StepProgress, deadline: Instant) {
+    private mutating func resumeQuestion(_ request: StepRequest, _ progress: StepProgress, deadline: Instant) {
         switch progress.approval {
         case .asked(let question)?:
-            execution.watches[progress.step.id] = Watch(order: order, mode: .asking, deadline: deadline)
+            execution.watches[progress.step.id] = Watch(order: request, mode: .asking, deadline: deadline)
             self.order(.ask(question))
             checkTime(of: progress.step.id)
         case .answered?:
-            execution.watches[progress.step.id] = Watch(order: order, mode: .asking, deadline: deadline)
-        case nil: ask(order, deadline: deadline)
+            execution.watches[progress.step.id] = Watch(order: request, mode: .asking, deadline: deadline)
+        case nil: ask(request, deadline: deadline)
         }
     }
 
     /// The attempt's remaining time by the wall clock, which may have jumped, so it is clamped between zero and the
     /// full timeout. An aborting execution uses the shorter stop timeout.
-    private func deadline(of track: Track, _ order: StepRequest) -> Instant {
-        let longest = state.isAborting && !order.isApproval ? min(order.timeout, Watch.longestStop) : order.timeout
+    private func deadline(of track: Track, _ request: StepRequest) -> Instant {
+        let longest =
+            state.isAborting && !request.isApproval ? min(request.timeout, Watch.longestStop) : request.timeout
         let passed = track.since.map { max(.zero, now.wall - $0) } ?? .zero
         return now.instant.advanced(by: max(.zero, longest - passed))
     }

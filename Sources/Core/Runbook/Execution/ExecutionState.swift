@@ -108,10 +108,10 @@ package struct ExecutionState: Hashable, Sendable {
             end(step, attempt: attempt, isCompensation: isCompensation, result: result, at: time)
         case .stepPassedOver(_, let step, let reason):
             change(step) { $0.forward.take(.passedOver(reason: reason), at: time) }
-        case .stepSkipped(_, let step, let person, let reason):
-            takeSkipOrRetry(.skipped(by: person, reason: reason), on: step, at: time)
+        case .stepSkipped(_, let step, let operatorName, let reason):
+            takeSkipOrRetry(.skipped(by: operatorName, reason: reason), on: step, at: time)
         case .stepRetried(_, let step, _, _): takeSkipOrRetry(.retried, on: step, at: time)
-        case .aborted(_, let person, let reason): beginAbort(by: person, reason: reason, at: time)
+        case .aborted(_, let operatorName, let reason): beginAbort(by: operatorName, reason: reason, at: time)
         case .ended(_, let outcome, let reason):
             phase = .ended(outcome, reason: reason)
             endedAt = time
@@ -123,9 +123,9 @@ package struct ExecutionState: Hashable, Sendable {
         case .asked(let question):
             guard case .step(header.id, let step) = question.subject else { return }
             change(step) { $0.approval = .asked(question) }
-        case .answered(let id, let isApproved, let person, let reason):
+        case .answered(let id, let isApproved, let operatorName, let reason):
             guard let index = index(ofQuestion: id) else { return }
-            steps[index].approval = .answered(isApproved: isApproved, by: person, reason: reason)
+            steps[index].approval = .answered(isApproved: isApproved, by: operatorName, reason: reason)
         case .withdrawn(let id, _):
             if let index = index(ofQuestion: id) { steps[index].approval = nil }
         }
@@ -153,7 +153,7 @@ package struct ExecutionState: Hashable, Sendable {
         case .succeeded: succeeded.append(step)
         case .failed where steps[index].step.onFailure == .compensate && phase == .forward:
             phase = .compensating(because: step)
-            giveUpFurtherTries(at: time)
+            cancelRetries(at: time)
         case .failed, .waiting, .running, .betweenTries, .inDoubt, .passedOver, .skipped: break
         }
     }
@@ -167,12 +167,12 @@ package struct ExecutionState: Hashable, Sendable {
         steps[index].take(fact, isCompensation: isCompensationMeant(of: steps[index]), at: time)
     }
 
-    private mutating func beginAbort(by person: OperatorName?, reason: String, at time: Timestamp) {
-        phase = .aborting(by: person, reason: reason)
-        giveUpFurtherTries(at: time)
+    private mutating func beginAbort(by operatorName: OperatorName?, reason: String, at time: Timestamp) {
+        phase = .aborting(by: operatorName, reason: reason)
+        cancelRetries(at: time)
     }
 
-    private mutating func giveUpFurtherTries(at time: Timestamp) {
+    private mutating func cancelRetries(at time: Timestamp) {
         for index in steps.indices {
             if !mayTryAgain(isCompensation: false) { steps[index].forward.take(.gaveUp, at: time) }
             if !mayTryAgain(isCompensation: true) { steps[index].compensation.take(.gaveUp, at: time) }
@@ -245,7 +245,7 @@ extension StepProgress {
         case .succeeded(let summary): .succeeded(outputs: outputs, summary: summary)
         case .failed(let reason): .failed(reason: reason)
         case .passedOver(let reason): .passedOver(reason: reason)
-        case .skipped(let person, let reason): .skipped(by: person, reason: reason)
+        case .skipped(let operatorName, let reason): .skipped(by: operatorName, reason: reason)
         case .waiting, .running, .betweenTries, .inDoubt: nil
         }
     }
@@ -281,7 +281,7 @@ extension Stage {
             self = .succeeded(summary: "done earlier" + (summary.isEmpty ? "" : ": \(summary)"))
         case .failed(let reason): self = .failed(reason: reason)
         case .passedOver(let reason): self = .passedOver(reason: reason)
-        case .skipped(let person, let reason): self = .skipped(by: person, reason: reason)
+        case .skipped(let operatorName, let reason): self = .skipped(by: operatorName, reason: reason)
         }
     }
 }

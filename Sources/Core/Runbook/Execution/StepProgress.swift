@@ -131,7 +131,7 @@ package enum Stage: Hashable, Sendable {
         case .waiting: nextFromWaiting(after: fact)
         case .running: nextFromRunning(after: fact)
         case .betweenTries(let reason): nextFromBetweenTries(after: fact, lastReason: reason)
-        case .failed, .inDoubt: nextByPerson(after: fact)
+        case .failed, .inDoubt: nextByOperator(after: fact)
         case .succeeded, .passedOver, .skipped: nil
         }
     }
@@ -141,7 +141,7 @@ package enum Stage: Hashable, Sendable {
         case .started: .running
         case .failedForGood(let reason): .failed(reason: reason)
         case .passedOver(let reason): .passedOver(reason: reason)
-        case .skipped(let person, let reason): .skipped(by: person, reason: reason)
+        case .skipped(let operatorName, let reason): .skipped(by: operatorName, reason: reason)
         case .succeeded, .failed, .fellInDoubt, .interrupted, .gaveUp, .retried: nil
         }
     }
@@ -162,15 +162,15 @@ package enum Stage: Hashable, Sendable {
         case .started: .running
         case .failedForGood(let reason): .failed(reason: reason)
         case .gaveUp: .failed(reason: lastReason)
-        case .skipped(let person, let reason): .skipped(by: person, reason: reason)
+        case .skipped(let operatorName, let reason): .skipped(by: operatorName, reason: reason)
         case .retried: .waiting
         case .succeeded, .failed, .fellInDoubt, .interrupted, .passedOver: nil
         }
     }
 
-    private func nextByPerson(after fact: Fact) -> Stage? {
+    private func nextByOperator(after fact: Fact) -> Stage? {
         switch fact {
-        case .skipped(let person, let reason): .skipped(by: person, reason: reason)
+        case .skipped(let operatorName, let reason): .skipped(by: operatorName, reason: reason)
         case .retried: .waiting
         case .started, .succeeded, .failed, .failedForGood, .fellInDoubt, .interrupted, .gaveUp, .passedOver: nil
         }

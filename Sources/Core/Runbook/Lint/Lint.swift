@@ -5,7 +5,7 @@ package enum Lint {
     /// Everything that the rules find, errors first. The same plan and facts give the same findings in the same order.
     package static func findings(in plan: Plan, facts: LintFacts = LintFacts()) -> [Finding] {
         let context = LintContext(plan: plan, facts: facts)
-        let findings = withoutSequels(rules.flatMap { $0.findings(in: context) })
+        let findings = withoutFollowOnErrors(rules.flatMap { $0.findings(in: context) })
         return Finding.Severity.allCases.flatMap { severity in findings.filter { $0.severity == severity } }
     }
 
@@ -22,7 +22,7 @@ package enum Lint {
     }
 
     /// Findings about a step's needs are dropped while one of the names is wrong, which may be their only cause.
-    private static func withoutSequels(_ findings: [Finding]) -> [Finding] {
+    private static func withoutFollowOnErrors(_ findings: [Finding]) -> [Finding] {
         let misnamed = Set(findings.filter { $0.code == .unknownStep }.compactMap(\.path.parent))
         return findings.filter { !misnamed.contains($0.path) }
     }

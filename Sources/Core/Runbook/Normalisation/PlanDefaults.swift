@@ -34,7 +34,7 @@ extension Scenario {
     /// All steps except those that create standbys, which may take hours, or send notifications, unless another step
     /// needs them.
     private var stepsForClients: [Step] {
-        let own = runbook.filter { !$0.action.isNothingToClients }.map(\.id)
+        let own = runbook.filter { !$0.action.isIrrelevantToClients }.map(\.id)
         let needed = StepGraph(runbook).upstream(of: own).union(own)
         return runbook.filter { needed.contains($0.id) }
     }
@@ -47,7 +47,7 @@ extension Scenario {
 }
 
 extension Action {
-    fileprivate var isNothingToClients: Bool {
+    fileprivate var isIrrelevantToClients: Bool {
         [.rejoin, .follow].contains(databaseAction) || controllerStep == .notify
     }
 }

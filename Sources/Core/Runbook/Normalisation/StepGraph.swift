@@ -28,11 +28,11 @@ package struct StepGraph: Sendable {
     /// Every step that waits for one of these.
     package func downstream(of steps: [StepID]) -> Set<StepID> { Self.reached(from: steps, by: neededBy) }
 
-    private static func reached(from steps: [StepID], by ways: [StepID: [StepID]]) -> Set<StepID> {
+    private static func reached(from steps: [StepID], by paths: [StepID: [StepID]]) -> Set<StepID> {
         var found: Set<StepID> = []
-        var open = steps.flatMap { ways[$0] ?? [] }
+        var open = steps.flatMap { paths[$0] ?? [] }
         while let next = open.popLast() {
-            if found.insert(next).inserted { open += ways[next] ?? [] }
+            if found.insert(next).inserted { open += paths[next] ?? [] }
         }
         return found
     }
@@ -78,25 +78,25 @@ package struct CriticalPath: Hashable, Sendable {
     package private(set) var length = Duration.zero
 
     /// The longest path up to the end of a step, and the step before it there.
-    private typealias Way = (length: Duration, before: StepID?)
+    private typealias LongestPath = (length: Duration, before: StepID?)
 
     package init(through steps: [Step], taking duration: (Step) -> Duration) {
         let named = Dictionary(steps.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
-        var ways: [StepID: Way] = [:]
+        var paths: [StepID: LongestPath] = [:]
         for step in StepGraph(steps).sorted.compactMap({ named[$0] }) {
-            let way = Self.longest(to: step.needs, in: ways)
-            ways[step.id] = (way.length + duration(step), way.before)
+            let path = Self.longest(to: step.needs, in: paths)
+            paths[step.id] = (path.length + duration(step), path.before)
         }
-        let whole = Self.longest(to: steps.map(\.id), in: ways)
+        let whole = Self.longest(to: steps.map(\.id), in: paths)
         length = whole.length
-        self.steps = whole.before.map { sequence(first: $0) { ways[$0]?.before }.reversed() } ?? []
+        self.steps = whole.before.map { sequence(first: $0) { paths[$0]?.before }.reversed() } ?? []
     }
 
     /// Ties go to the first.
-    private static func longest(to ends: [StepID], in ways: [StepID: Way]) -> Way {
+    private static func longest(to ends: [StepID], in paths: [StepID: LongestPath]) -> LongestPath {
         ends.reduce((.zero, nil)) { longest, end in
-            guard let way = ways[end], way.length > longest.length || longest.before == nil else { return longest }
-            return (way.length, end)
+            guard let path = paths[end], path.length > longest.length || longest.before == nil else { return longest }
+            return (path.length, end)
         }
     }
 }

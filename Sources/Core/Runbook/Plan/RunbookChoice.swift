@@ -7,8 +7,8 @@ extension Plan {
         switch cause {
         case .scenario(let id, _): scenario(id)
         case .failover: scenario("failover") ?? firstMovingScenario
-        case .switchover(let order):
-            order.drill.flatMap(movingScenario) ?? scenario("switchover") ?? firstMovingScenario
+        case .switchover(let attribution):
+            attribution.drill.flatMap(movingScenario) ?? scenario("switchover") ?? firstMovingScenario
         case .failback: failback
         case .declaration: nil
         }

@@ -4,18 +4,18 @@ import Domain
 struct NeverSilent: Checker {
     let rule = "3.5"
     private var downSince: Instant?
-    private var isTold = false
+    private var isPaged = false
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         switch event {
-        case .faultBegan(.storeDown): (downSince, isTold) = (world.scheduler.now, false)
+        case .faultBegan(.storeDown): (downSince, isPaged) = (world.scheduler.now, false)
         // Other faults may prevent the page.
         case .faultBegan, .faultEnded, .stormEnded, .controllerEnded, .controllerStarted: downSince = nil
         case .told(let notification, _, _):
-            isTold = isTold || notification.deduplicationKey == IncidentSubject.quorum.deduplicationKey
+            isPaged = isPaged || notification.deduplicationKey == IncidentSubject.quorum.deduplicationKey
         default: break
         }
-        guard let downSince, !isTold, world.scheduler.now - downSince > Self.longestSilence else { return nil }
+        guard let downSince, !isPaged, world.scheduler.now - downSince > Self.longestSilence else { return nil }
         self.downSince = nil
         return "the store has been down for \(Self.longestSilence.text), and no page was sent"
     }

@@ -19,14 +19,14 @@ struct OwnTokensOnly: Checker {
 
     private func judge(_ change: DNSChange, by controller: ControllerID, at now: Instant) -> String? {
         let ours = change.token
-        if let standing = change.expected.token.flatMap({ DNSToken($0) }), standing.application == ours.application,
-            standing.epoch <= ours.epoch
+        if let current = change.expected.token.flatMap({ DNSToken($0) }), current.application == ours.application,
+            current.epoch <= ours.epoch
         {
             return nil
         }
         if let asked = askedAt[ours.application], now - asked < Self.longestAdoption { return nil }
-        let standing = change.expected.token ?? "nothing"
-        return "\(controller) writes \(ours) over \(standing), which was not ordered"
+        let current = change.expected.token ?? "nothing"
+        return "\(controller) writes \(ours) over \(current), which was not ordered"
     }
 
     /// Requests, reads and writes may each be slow.

@@ -67,7 +67,7 @@ extension HealthierTarget.Doubt {
 struct InTurn: Checker {
     let rule = "3.2"
     private let cap = ControllerSettings(id: "", region: "").mostSimultaneousFailovers
-    private var order: [ApplicationID: Int] = [:]
+    private var priorities: [ApplicationID: Int] = [:]
     /// Those whose last move is part of a drill, which does not count towards the cap.
     private var drilled: Set<ApplicationID> = []
     private var active: [ApplicationID: RegionID] = [:]
@@ -76,13 +76,13 @@ struct InTurn: Checker {
     /// The applications with an automatic attempt: a cool-down may hold them.
     private var attempted: Set<ApplicationID> = []
     /// A region without power, and since when; nothing else has gone wrong.
-    private var dark: (region: RegionID, since: Instant)?
-    private var hasOtherTrouble = false
+    private var outage: (region: RegionID, since: Instant)?
+    private var hasOtherFault = false
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         switch event {
-        case .faultBegan(.powerLoss(let region)): dark = dark ?? (region, world.scheduler.now)
-        case .faultBegan: hasOtherTrouble = true
+        case .faultBegan(.powerLoss(let region)): outage = outage ?? (region, world.scheduler.now)
+        case .faultBegan: hasOtherFault = true
         case .journalled(let record): return judge(record.event, world)
         default: break
         }
@@ -93,7 +93,7 @@ struct InTurn: Checker {
         switch event {
         // Everything that was open has ended.
         case .controllers(.restored): (proposals, executions) = ([], [:])
-        case .plan(.applied(_, let plan, _, _, _)): order[plan.application] = plan.priority
+        case .plan(.applied(_, let plan, _, _, _)): priorities[plan.application] = plan.priority
         case .failover(.epochCreated(let application, _, let region)): active[application] = region
         case .failover(.proposalOpened(let proposal)): return open(proposal, world)
         case .failover(.proposalClosed(let application, _, _)): proposals.remove(application)
@@ -125,13 +125,15 @@ struct InTurn: Checker {
     /// Applications with a higher priority and the same failure, while it is so recent that slots are reserved.
     private func goBefore(_ application: ApplicationID, _ world: World) -> Set<ApplicationID> {
         let detection = world.setting.detection
-        guard let dark, !hasOtherTrouble, active[application] == dark.region, world.setting.network.loss == 0,
+        guard let outage, !hasOtherFault, active[application] == outage.region, world.setting.network.loss == 0,
             world.setting.network.longDelays == 0,
-            world.scheduler.now - dark.since < detection.silenceAfter + detection.confirm + .seconds(1)
+            world.scheduler.now - outage.since < detection.silenceAfter + detection.confirm + .seconds(1)
         else { return [] }
-        func place(_ name: ApplicationID) -> (Int, ApplicationID) { (order[name] ?? 0, name) }
+        func place(_ name: ApplicationID) -> (Int, ApplicationID) { (priorities[name] ?? 0, name) }
         return Set(
-            order.keys.filter { place($0) < place(application) && active[$0] == dark.region && !attempted.contains($0) }
+            priorities.keys.filter {
+                place($0) < place(application) && active[$0] == outage.region && !attempted.contains($0)
+            }
         )
     }
 }

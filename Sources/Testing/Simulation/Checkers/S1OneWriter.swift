@@ -23,10 +23,10 @@ struct HeldUntilDeclared: Checker {
         switch event {
         case .journalled(let record):
             if let message = note(record, world) { return message }
-        case .hookStarted(let order, let agent):
+        case .hookStarted(let request, let agent):
             // Earlier requests may still be in flight, under an old epoch.
-            guard let held = world.store.restoration?.heldEpoch, order.epoch == held else { return nil }
-            return "\(agent) runs \(order.hook) for \(order.application), which is held"
+            guard let held = world.store.restoration?.heldEpoch, request.epoch == held else { return nil }
+            return "\(agent) runs \(request.hook) for \(request.application), which is held"
         default: break
         }
         for (application, end) in oldLeasesEnd where world.scheduler.now > end {

@@ -3,12 +3,12 @@ import Domain
 /// S2, first half: an epoch moves only on the valid votes of a majority of the controllers.
 struct EnoughVotes: Checker {
     let rule = "S2"
-    private var standing: [ApplicationID: [ControllerID: Vote]] = [:]
+    private var validVotes: [ApplicationID: [ControllerID: Vote]] = [:]
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         switch event {
-        case .voted(let vote): standing[vote.application, default: [:]][vote.controller] = vote
-        case .votesVoid(let application, let controller): standing[application]?[controller] = nil
+        case .voted(let vote): validVotes[vote.application, default: [:]][vote.controller] = vote
+        case .votesVoid(let application, let controller): validVotes[application]?[controller] = nil
         case .journalled(let record):
             if case .failover(.epochCommitted(let proposal, _, _)) = record.event { return judge(proposal, world) }
         default: break
@@ -17,7 +17,7 @@ struct EnoughVotes: Checker {
     }
 
     private func judge(_ proposal: Proposal, _ world: World) -> String? {
-        let votes = (standing[proposal.application] ?? [:]).values.filter {
+        let votes = (validVotes[proposal.application] ?? [:]).values.filter {
             $0.proposal == proposal.number && $0.epoch == proposal.epoch
         }
         let set = world.store.state.snapshot.controllerSet
@@ -84,28 +84,28 @@ struct SeenFromOutside: Checker {
     let rule = "S2"
     private let regions: [RegionID]
     /// When a vantage region was last really unable to reach the application.
-    private var lastTrouble: [Sight: Instant] = [:]
+    private var lastFault: [Sight: Instant] = [:]
 
     private var edges = FaultEdges()
 
     init(_ setting: Setting) { regions = setting.regions.map(\.id) }
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
-        if edges.isNews(event) { look(at: world) }
+        if edges.isNews(event) { sample(world) }
         guard case .journalled(let record) = event,
             case .failover(.epochCommitted(let proposal, _, _)) = record.event
         else { return nil }
-        look(at: world)
+        sample(world)
         return judge(proposal, world)
     }
 
-    private mutating func look(at world: World) {
+    private mutating func sample(_ world: World) {
         for application in world.setting.applications {
             for to in regions {
                 let serves = world.services.serves(application, in: to)
                 for from in regions where from != to {
                     guard !serves || !world.network.isGood(.region(from), .region(to)) else { continue }
-                    lastTrouble[Sight(from: from, to: to, application: application)] = world.scheduler.now
+                    lastFault[Sight(from: from, to: to, application: application)] = world.scheduler.now
                 }
             }
         }
@@ -116,7 +116,7 @@ struct SeenFromOutside: Checker {
         let vantage = regions.filter { $0 != proposal.source }
         let blind = vantage.filter { from in
             let sight = Sight(from: from, to: proposal.source, application: proposal.application)
-            return lastTrouble[sight].map { world.scheduler.now - $0 < Self.memory } ?? false
+            return lastFault[sight].map { world.scheduler.now - $0 < Self.memory } ?? false
         }
         guard blind.count < vantage.count / 2 + 1 else { return nil }
         return "\(proposal.source) was failed over, but of \(vantage) only \(blind) had trouble to reach it"
@@ -131,20 +131,20 @@ struct NobodyElseSeesItUp: Checker {
     let rule = "S2"
     private let setting: Setting
     /// The last fault that affected a region's probes or reports.
-    private var lastTrouble: [RegionID: Instant] = [:]
+    private var lastFault: [RegionID: Instant] = [:]
     private var edges = FaultEdges()
 
     init(_ setting: Setting) { self.setting = setting }
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
-        if edges.isNews(event) { look(at: world) }
+        if edges.isNews(event) { sample(world) }
         switch event {
         case .agentEnded(let agent), .agentStarted(let agent):
-            world.agent(agent).map { lastTrouble[$0.region] = world.scheduler.now }
+            world.agent(agent).map { lastFault[$0.region] = world.scheduler.now }
         case .journalled(let record):
             guard case .failover(.epochCommitted(let proposal, _, _)) = record.event, proposal.cause.order == nil
             else { return nil }
-            look(at: world)
+            sample(world)
             return judge(proposal, at: world.scheduler.now)
         default: break
         }
@@ -152,14 +152,14 @@ struct NobodyElseSeesItUp: Checker {
     }
 
     /// A region is impaired when it cannot reach some other relevant site, or another region does not serve.
-    private mutating func look(at world: World) {
+    private mutating func sample(_ world: World) {
         let others = setting.databaseRegions.map(Site.region) + world.controllers.map(\.site)
         for region in setting.regions.map(\.id) {
             let reachesAll = others.allSatisfy { $0 == .region(region) || world.network.isGood(.region(region), $0) }
             let serve = setting.databaseRegions.allSatisfy { place in
                 setting.applications.allSatisfy { world.services.serves($0, in: place) }
             }
-            if !reachesAll || !serve { lastTrouble[region] = world.scheduler.now }
+            if !reachesAll || !serve { lastFault[region] = world.scheduler.now }
         }
     }
 
@@ -167,7 +167,7 @@ struct NobodyElseSeesItUp: Checker {
         // On a lossy or slow network a region may be silent, or its checks fail, without a fault.
         guard setting.network.loss == 0, setting.network.longDelays == 0 else { return nil }
         let clear = setting.regions.map(\.id).filter { region in
-            region != proposal.source && lastTrouble[region].map { now - $0 > Self.memory } ?? true
+            region != proposal.source && lastFault[region].map { now - $0 > Self.memory } ?? true
         }
         guard let witness = clear.first else { return nil }
         return "\(proposal.source) was failed over while \(witness) saw it up all the time"
@@ -189,21 +189,21 @@ struct SeenUpBefore: Checker {
     init(_ setting: Setting) { regions = setting.regions.map(\.id) }
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
-        if edges.isNews(event) { look(at: world) }
+        if edges.isNews(event) { sample(world) }
         guard case .journalled(let record) = event else { return nil }
         switch record.event {
         case .plan(.applied(_, let plan, _, _, _)):
-            look(at: world)
+            sample(world)
             applied[plan.application] = world.scheduler.now
         case .failover(.proposalOpened(let proposal)):
-            look(at: world)
+            sample(world)
             return judge(proposal)
         default: break
         }
         return nil
     }
 
-    private mutating func look(at world: World) {
+    private mutating func sample(_ world: World) {
         for application in world.setting.applications {
             for to in regions where world.services.serves(application, in: to) {
                 for from in regions where from != to && world.network.canTalk(.region(from), .region(to)) {
@@ -216,12 +216,12 @@ struct SeenUpBefore: Checker {
     private func judge(_ proposal: Proposal) -> String? {
         guard proposal.cause.order == nil, let since = applied[proposal.application] else { return nil }
         let vantage = regions.filter { $0 != proposal.source }
-        let voices = vantage.filter { from in
+        let eligible = vantage.filter { from in
             let sight = Sight(from: from, to: proposal.source, application: proposal.application)
             return lastGood[sight].map { $0 > since } ?? false
         }
-        guard voices.count < vantage.count / 2 + 1 else { return nil }
-        return "\(proposal.source) is given up, but of \(vantage) only \(voices) had reached it under this plan"
+        guard eligible.count < vantage.count / 2 + 1 else { return nil }
+        return "\(proposal.source) is given up, but of \(vantage) only \(eligible) had reached it under this plan"
     }
 }
 
@@ -229,7 +229,7 @@ struct SeenUpBefore: Checker {
 struct OwnSilence: Checker {
     let rule = "S2"
     private let setting: Setting
-    private var lastTrouble: [RegionID: Instant] = [:]
+    private var lastFault: [RegionID: Instant] = [:]
     /// Several faults may begin in one instant: the intermediate states do not count.
     private var changedAt: Instant?
 
@@ -238,19 +238,19 @@ struct OwnSilence: Checker {
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         if let at = changedAt, at < world.scheduler.now {
             changedAt = nil
-            look(at: world)
+            sample(world)
         }
         switch event {
         case .faultBegan(let fault), .faultEnded(let fault):
             // The fault is reported before it takes effect: this is the last sample of the old state.
-            if changedAt == nil { look(at: world) }
+            if changedAt == nil { sample(world) }
             note(fault, at: world.scheduler.now)
             changedAt = world.scheduler.now
         case .agentEnded(let agent), .agentStarted(let agent):
-            world.agent(agent).map { lastTrouble[$0.region] = world.scheduler.now }
+            world.agent(agent).map { lastFault[$0.region] = world.scheduler.now }
         case .journalled(let record):
             guard case .failover(.verdictTaken(_, let region, .unknown, _, _)) = record.event else { return nil }
-            look(at: world)
+            sample(world)
             return judge(region, at: world.scheduler.now)
         default: break
         }
@@ -269,13 +269,13 @@ struct OwnSilence: Checker {
             .agentDiskFull, .agentTearsRecord, .agentRecordDamaged, .agentFenceUnsound, .agentDiskLost, .hostStopped,
             .hostClockStepped, .controllerFrozen, .controllerClockStepped, .storeDown,
             .storeSlow, .storeDiskFull, .leadershipTaken, .controlPlaneLost, .glassBroken:
-            for region in setting.regions { lastTrouble[region.id] = now }
+            for region in setting.regions { lastFault[region.id] = now }
         }
     }
 
     /// A region has a fault of its own when another region cannot reach it, or a controller can reach other regions but
     /// not this one.
-    private mutating func look(at world: World) {
+    private mutating func sample(_ world: World) {
         let regions = setting.regions.map(\.id)
         for region in regions {
             let others = regions.filter { $0 != region }
@@ -284,13 +284,13 @@ struct OwnSilence: Checker {
                 guard site != .region(region), !world.network.isGood(.region(region), site) else { return false }
                 return others.contains { site != .region($0) && world.network.isGood(.region($0), site) }
             }
-            if isCutOff || isSingledOut { lastTrouble[region] = world.scheduler.now }
+            if isCutOff || isSingledOut { lastFault[region] = world.scheduler.now }
         }
     }
 
     private func judge(_ region: RegionID, at now: Instant) -> String? {
         guard setting.network.loss == 0, setting.network.longDelays == 0,
-            lastTrouble[region].map({ now - $0 > Self.memory }) ?? true
+            lastFault[region].map({ now - $0 > Self.memory }) ?? true
         else { return nil }
         return "\(region) is called unknown, though nothing but the controllers' own links failed"
     }
@@ -303,7 +303,7 @@ struct StoodLongEnough: Checker {
     let rule = "S2"
     private let setting: Setting
     /// When a vantage region was really unable to reach a region.
-    private var troubles: [Sight: [Instant]] = [:]
+    private var faultTimes: [Sight: [Instant]] = [:]
 
     /// A fault has just begun.
     private var faultAt: Instant?
@@ -318,29 +318,29 @@ struct StoodLongEnough: Checker {
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         if let begin = faultAt {
             faultAt = nil
-            look(at: world, as: begin)
+            sample(world, as: begin)
         }
         switch event {
         // It is reported before it takes effect.
         case .faultBegan: faultAt = world.scheduler.now
-        case .faultEnded, .stormEnded: look(at: world, as: world.scheduler.now)
+        case .faultEnded, .stormEnded: sample(world, as: world.scheduler.now)
         case .journalled(let record):
             guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.order == nil else {
                 return nil
             }
-            look(at: world, as: world.scheduler.now)
+            sample(world, as: world.scheduler.now)
             return judge(proposal, at: world.scheduler.now)
         default: break
         }
         return nil
     }
 
-    private mutating func look(at world: World, as now: Instant) {
+    private mutating func sample(_ world: World, as now: Instant) {
         for to in setting.databaseRegions {
             let serves = setting.applications.allSatisfy { world.services.serves($0, in: to) }
             for from in setting.regions.map(\.id) where from != to {
                 guard !serves || !world.network.isGood(.region(from), .region(to)) else { continue }
-                troubles[Sight(from: from, to: to), default: []].append(now)
+                faultTimes[Sight(from: from, to: to), default: []].append(now)
             }
         }
     }
@@ -350,7 +350,7 @@ struct StoodLongEnough: Checker {
         let latest = now - setting.detection.confirm * 97 / 100
         let old = vantage.filter { from in
             let sight = Sight(from: from, to: proposal.source)
-            return troubles[sight]?.contains { $0 <= latest && $0 > now - Self.memory } ?? false
+            return faultTimes[sight]?.contains { $0 <= latest && $0 > now - Self.memory } ?? false
         }
         guard old.count < vantage.count / 2 + 1 else { return nil }
         return "\(proposal.source) is to be failed over after less than \(setting.detection.confirm.text) of trouble"
@@ -365,20 +365,20 @@ struct NotHealed: Checker {
     let rule = "S2"
     private let setting: Setting
     /// Since when nothing has been wrong anywhere.
-    private var wellSince: Instant?
-    private var troubles = 0
+    private var healthySince: Instant?
+    private var activeFaults = 0
 
     init(_ setting: Setting) { self.setting = setting }
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         switch event {
         case .faultBegan(let fault):
-            wellSince = world.scheduler.now
-            if fault.lastsUntilItEnds { troubles += 1 }
+            healthySince = world.scheduler.now
+            if fault.lastsUntilItEnds { activeFaults += 1 }
         case .faultEnded(let fault):
-            wellSince = world.scheduler.now
-            if fault.lastsUntilItEnds { troubles -= 1 }
-        case .agentStarted, .agentEnded, .controllerStarted, .controllerEnded: wellSince = world.scheduler.now
+            healthySince = world.scheduler.now
+            if fault.lastsUntilItEnds { activeFaults -= 1 }
+        case .agentStarted, .agentEnded, .controllerStarted, .controllerEnded: healthySince = world.scheduler.now
         case .journalled(let record):
             guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.cause.order == nil else {
                 return nil
@@ -390,10 +390,10 @@ struct NotHealed: Checker {
     }
 
     private func judge(_ proposal: Proposal, _ world: World) -> String? {
-        guard troubles <= 0, let wellSince, setting.network.loss == 0, setting.network.longDelays == 0,
+        guard activeFaults <= 0, let healthySince, setting.network.loss == 0, setting.network.longDelays == 0,
             world.services.serves(proposal.application, in: proposal.source)
         else { return nil }
-        let well = world.scheduler.now - wellSince
+        let well = world.scheduler.now - healthySince
         guard well > setting.detection.reportEvery * 3 + .seconds(3) else { return nil }
         return "\(proposal.application) is moved from \(proposal.source), which had been well for \(well.text)"
     }

@@ -5,8 +5,8 @@ import Domain
 struct FencedActions: Checker {
     let rule = "S3"
     private var committed: [ApplicationID: [Epoch: RegionID]] = [:]
-    private var standing: [DNSRecordKey: Epoch] = [:]
-    private var orders: [Place: HighestSeen] = [:]
+    private var dnsEpochs: [DNSRecordKey: Epoch] = [:]
+    private var highestSeen: [Place: HighestSeen] = [:]
 
     private struct Place: Hashable {
         var agent: AgentID
@@ -17,7 +17,7 @@ struct FencedActions: Checker {
         switch event {
         case .journalled(let record): note(record)
         case .dnsWritten(let changes, _): judge(changes, world)
-        case .hookStarted(let order, let agent): judge(order, on: agent, world)
+        case .hookStarted(let request, let agent): judge(request, on: agent, world)
         default: nil
         }
     }
@@ -48,27 +48,27 @@ struct FencedActions: Checker {
         guard !world.names.primary.values(of: change.expected.key).isEmpty else {
             return "\(change.expected.key) was made empty"
         }
-        if let old = standing[change.expected.key], old > token.epoch {
+        if let old = dnsEpochs[change.expected.key], old > token.epoch {
             return "\(change.expected.key) went back from epoch \(old) to \(token.epoch)"
         }
-        standing[change.expected.key] = token.epoch
+        dnsEpochs[change.expected.key] = token.epoch
         return nil
     }
 
-    private mutating func judge(_ order: HookRequest, on agent: AgentID, _ world: World) -> String? {
-        let place = Place(agent: agent, application: order.application)
-        let known = orders[place] ?? HighestSeen(application: order.application)
-        guard order.term >= known.term, order.epoch >= known.epoch else {
+    private mutating func judge(_ request: HookRequest, on agent: AgentID, _ world: World) -> String? {
+        let place = Place(agent: agent, application: request.application)
+        let known = highestSeen[place] ?? HighestSeen(application: request.application)
+        guard request.term >= known.term, request.epoch >= known.epoch else {
             return
-                "\(agent) ran \(order.hook) of term \(order.term), epoch \(order.epoch) after \(known.term), \(known.epoch)"
+                "\(agent) ran \(request.hook) of term \(request.term), epoch \(request.epoch) after \(known.term), \(known.epoch)"
         }
-        orders[place] = HighestSeen(application: order.application, epoch: order.epoch, term: order.term)
-        let guardian = world.agent(agent)?.status?.guardians.first { $0.application == order.application }
-        if let epoch = guardian?.epoch, epoch > order.epoch {
-            return "\(agent) ran \(order.hook) of epoch \(order.epoch), and knew of epoch \(epoch)"
+        highestSeen[place] = HighestSeen(application: request.application, epoch: request.epoch, term: request.term)
+        let holder = world.agent(agent)?.status?.guardians.first { $0.application == request.application }
+        if let epoch = holder?.epoch, epoch > request.epoch {
+            return "\(agent) ran \(request.hook) of epoch \(request.epoch), and knew of epoch \(epoch)"
         }
-        guard committed[order.application]?[order.epoch] != nil else {
-            return "\(agent) ran \(order.hook) for epoch \(order.epoch), which was never committed"
+        guard committed[request.application]?[request.epoch] != nil else {
+            return "\(agent) ran \(request.hook) for epoch \(request.epoch), which was never committed"
         }
         return nil
     }

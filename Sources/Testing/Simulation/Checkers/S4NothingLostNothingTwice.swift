@@ -9,7 +9,7 @@ struct NothingTwice: Checker {
     private var ran: Set<HookKey> = []
     /// Hooks that were running when their agent ended: their outcome is unknown.
     private var doubtful: Set<Work> = []
-    private var underWay: [HookKey: (order: HookRequest, agent: AgentID)] = [:]
+    private var inProgress: [HookKey: (order: HookRequest, agent: AgentID)] = [:]
 
     private struct Work: Hashable {
         var execution: ExecutionID
@@ -17,10 +17,10 @@ struct NothingTwice: Checker {
         /// A compensation may run the same hook as the step.
         var hook: HookName
 
-        init(_ order: HookRequest) {
-            execution = order.key.execution
-            step = order.key.step
-            hook = order.hook
+        init(_ request: HookRequest) {
+            execution = request.key.execution
+            step = request.key.step
+            hook = request.hook
         }
     }
 
@@ -29,8 +29,8 @@ struct NothingTwice: Checker {
         case .journalled(let record):
             if case .execution(let event) = record.event { note(event) }
             return nil
-        case .hookStarted(let order, let agent): return judge(order, on: agent)
-        case .hookSucceeded(let order, _): done.insert(Work(order))
+        case .hookStarted(let request, let agent): return judge(request, on: agent)
+        case .hookSucceeded(let request, _): done.insert(Work(request))
         case .agentEnded(let agent): doubt(agent, world)
         default: break
         }
@@ -38,8 +38,8 @@ struct NothingTwice: Checker {
     }
 
     private mutating func doubt(_ agent: AgentID, _ world: World) {
-        for (key, work) in underWay where work.agent == agent {
-            underWay[key] = nil
+        for (key, work) in inProgress where work.agent == agent {
+            inProgress[key] = nil
             if world.agent(agent)?.disk.hooks[key] == .running { doubtful.insert(Work(work.order)) }
         }
     }
@@ -55,19 +55,19 @@ struct NothingTwice: Checker {
         }
     }
 
-    private mutating func judge(_ order: HookRequest, on agent: AgentID) -> String? {
-        let key = order.key
+    private mutating func judge(_ request: HookRequest, on agent: AgentID) -> String? {
+        let key = request.key
         guard begun.contains(key) else {
             return "\(agent) runs \(key.execution) \(key.step), try \(key.attempt), which no record announced"
         }
         guard ran.insert(key).inserted else {
             return "\(agent) runs \(key.execution) \(key.step), try \(key.attempt), for the second time"
         }
-        underWay[key] = (order, agent)
-        guard !done.contains(Work(order)) else {
+        inProgress[key] = (request, agent)
+        guard !done.contains(Work(request)) else {
             return "\(agent) repeats \(key.execution) \(key.step), which had succeeded"
         }
-        guard !doubtful.contains(Work(order)) else {
+        guard !doubtful.contains(Work(request)) else {
             return "\(agent) repeats \(key.execution) \(key.step), although its outcome is unknown"
         }
         return nil
@@ -83,15 +83,15 @@ struct OneExecution: Checker {
     private var drills: Set<ExecutionID> = []
     private var hooks: [HookKey: AgentID] = [:]
     /// When a fault that may keep an agent from responding last began or ended.
-    private var lastTrouble: Instant?
-    private var troubles: Set<Fault> = []
+    private var lastFault: Instant?
+    private var activeFaults: Set<Fault> = []
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         let now = world.scheduler.now
         switch event {
         case .faultBegan(let fault): note(fault, hasBegun: true, at: now)
         case .faultEnded(let fault): note(fault, hasBegun: false, at: now)
-        case .hookStarted(let order, let agent): hooks[order.key] = agent
+        case .hookStarted(let request, let agent): hooks[request.key] = agent
         case .agentEnded(let agent): hooks = hooks.filter { $0.value != agent }
         case .journalled(let record):
             // Executions that began after the backup are lost.
@@ -105,8 +105,8 @@ struct OneExecution: Checker {
     private mutating func note(_ fault: Fault, hasBegun: Bool, at now: Instant) {
         if case .serviceDown = fault { return }
         if case .ordered = fault { return }
-        lastTrouble = now
-        if hasBegun { troubles.insert(fault) } else { troubles.remove(fault) }
+        lastFault = now
+        if hasBegun { activeFaults.insert(fault) } else { activeFaults.remove(fault) }
     }
 
     private mutating func judge(_ event: ExecutionEvent, _ world: World) -> String? {
@@ -127,8 +127,8 @@ struct OneExecution: Checker {
 
     private func judgeEnd(of id: ExecutionID, _ world: World) -> String? {
         let now = world.scheduler.now
-        guard !drills.contains(id), let since = aborted[id], now - since < Self.patience, troubles.isEmpty,
-            lastTrouble.map({ now - $0 > Self.memory }) ?? true, world.setting.network.loss == 0,
+        guard !drills.contains(id), let since = aborted[id], now - since < Self.abortTimeout, activeFaults.isEmpty,
+            lastFault.map({ now - $0 > Self.memory }) ?? true, world.setting.network.loss == 0,
             world.setting.network.longDelays == 0
         else { return nil }
         let running = hooks.filter { $0.key.execution == id && world.agent($0.value)?.disk.hooks[$0.key] == .running }
@@ -137,7 +137,7 @@ struct OneExecution: Checker {
     }
 
     /// An aborted step has 10 s to answer.
-    private static var patience: Duration { .seconds(9) }
+    private static var abortTimeout: Duration { .seconds(9) }
     /// An agent that has not reported may count as gone for this long.
     private static var memory: Duration { .seconds(45) }
 }
@@ -145,7 +145,7 @@ struct OneExecution: Checker {
 /// S4: no acknowledged record is lost, and the journal agrees with the store's state.
 struct JournalTellsAll: Checker {
     let rule = "S4"
-    private var told = ClusterState()
+    private var replayed = ClusterState()
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         if case .storeWentBack = event {
@@ -153,10 +153,10 @@ struct JournalTellsAll: Checker {
         }
         guard case .journalled(let record) = event else { return nil }
         if case .controllers(.restored) = record.event { begin(with: world.store.journal, before: record.position) }
-        guard record.position == told.position.next else {
-            return "after record \(told.position) comes \(record.position)"
+        guard record.position == replayed.position.next else {
+            return "after record \(replayed.position) comes \(record.position)"
         }
-        told.apply(record.event, at: record.at)
+        replayed.apply(record.event, at: record.at)
         // When the first record of a transaction is reported, the store has all of it.
         guard record.position == world.store.journal.last?.position, let application = record.event.application else {
             return nil
@@ -166,12 +166,12 @@ struct JournalTellsAll: Checker {
 
     /// The records after the backup are lost.
     private mutating func begin(with journal: [JournalRecord], before position: JournalPosition) {
-        told = ClusterState()
-        for record in journal where record.position < position { told.apply(record.event, at: record.at) }
+        replayed = ClusterState()
+        for record in journal where record.position < position { replayed.apply(record.event, at: record.at) }
     }
 
     private func compare(_ application: ApplicationID, _ world: World) -> String? {
-        guard let state = told.applications[application],
+        guard let state = replayed.applications[application],
             let snapshot = world.store.state.snapshot.applications[application]
         else { return nil }
         if state.assignment.epoch != snapshot.assignment.epoch || state.assignment.region != snapshot.assignment.region

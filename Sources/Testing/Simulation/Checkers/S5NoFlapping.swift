@@ -60,7 +60,7 @@ struct AskedFor: Checker {
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
         switch event {
-        case .asked(let name, .move(let order)): ordered[order.application, default: []].insert(name)
+        case .asked(let name, .move(let request)): ordered[request.application, default: []].insert(name)
         case .asked(let name, .declare(let application, _, _)): declared[application, default: []].insert(name)
         case .journalled(let record): return note(record)
         default: break
@@ -80,14 +80,14 @@ struct AskedFor: Checker {
     }
 
     private func judge(_ proposal: Proposal) -> String? {
-        if let order = proposal.cause.order, order.drill != nil {
-            guard !drillsMove || !order.overrides.isEmpty || order.acceptedLoss != nil else { return nil }
+        if let request = proposal.cause.order, request.drill != nil {
+            guard !drillsMove || !request.overrides.isEmpty || request.acceptedLoss != nil else { return nil }
             return "\(proposal.application) is moved to \(proposal.target) by a drill that may not"
         }
-        if let order = proposal.cause.order {
+        if let request = proposal.cause.order {
             let asked = proposal.isDeclaration ? declared : ordered
-            guard asked[proposal.application]?.contains(order.by) != true else { return nil }
-            return "\(proposal.application) is moved to \(proposal.target) for \(order.by), who did not order it"
+            guard asked[proposal.application]?.contains(request.by) != true else { return nil }
+            return "\(proposal.application) is moved to \(proposal.target) for \(request.by), who did not order it"
         }
         guard mode == .approval, !approved.contains(proposal.application) else { return nil }
         return "\(proposal.application) is moved to \(proposal.target) without approval"

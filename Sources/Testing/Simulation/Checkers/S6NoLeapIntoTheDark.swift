@@ -12,7 +12,7 @@ struct TargetReady: Checker {
     init(_ setting: Setting) { self.setting = setting }
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
-        if edges.isNews(event) { look(at: world) }
+        if edges.isNews(event) { sample(world) }
         guard case .journalled(let record) = event else { return nil }
         // A proposal already fences, so a move that will be held must not even be proposed. An operator's declaration
         // is accepted as it is.
@@ -20,7 +20,7 @@ struct TargetReady: Checker {
         return judge(proposal, world)
     }
 
-    private mutating func look(at world: World) {
+    private mutating func sample(_ world: World) {
         for application in setting.applications {
             for region in setting.databaseRegions {
                 let place = Place(application: application, region: region)
@@ -33,13 +33,13 @@ struct TargetReady: Checker {
 
     private func judge(_ proposal: Proposal, _ world: World) -> String? {
         let place = Place(application: proposal.application, region: proposal.target)
-        let order = proposal.cause.order
-        let isTakenAsItIs = order?.overrides.contains { $0 != .unknownLoss } ?? false
+        let request = proposal.cause.order
+        let isTakenAsItIs = request?.overrides.contains { $0 != .unknownLoss } ?? false
         if !isTakenAsItIs, let since = badSince[place], world.scheduler.now - since > noticedWithin {
             return "\(proposal.application) went to \(proposal.target), bad for \((world.scheduler.now - since).text)"
         }
         let lag = world.customers(of: proposal.application)?.lag(in: proposal.target) ?? .zero
-        guard order?.mostLoss == nil, lag > setting.rpo + noticedWithin else { return nil }
+        guard request?.mostLoss == nil, lag > setting.rpo + noticedWithin else { return nil }
         return "\(proposal.application) went to \(proposal.target), which was \(lag.text) behind"
     }
 
@@ -69,7 +69,7 @@ struct ActivatedFirst: Checker {
         switch event {
         case .journalled(let record): note(record.event)
         case .dnsWritten(let changes, _): return changes.compactMap { judge($0.token) }.first
-        case .hookSucceeded(let order, _): return judgeActive(order.application, world)
+        case .hookSucceeded(let request, _): return judgeActive(request.application, world)
         default: break
         }
         return nil
@@ -93,10 +93,10 @@ struct ActivatedFirst: Checker {
     /// `/active` directs load balancers as DNS directs resolvers.
     private func judgeActive(_ application: ApplicationID, _ world: World) -> String? {
         for agent in world.agents {
-            guard let guardian = agent.status?.guardians.first(where: { $0.application == application }),
-                guardian.activeUntil != nil, activated[application]?.contains(guardian.epoch) != true
+            guard let holder = agent.status?.guardians.first(where: { $0.application == application }),
+                holder.activeUntil != nil, activated[application]?.contains(holder.epoch) != true
             else { continue }
-            return "\(agent.id) says active under epoch \(guardian.epoch) of \(application), which was never activated"
+            return "\(agent.id) says active under epoch \(holder.epoch) of \(application), which was never activated"
         }
         return nil
     }

@@ -27,14 +27,14 @@ struct WellForLong: Checker {
     private var edgeAt = Instant.boot
     private var downSince: [Place: Instant] = [:]
     /// When each region was last seen to serve again, after it had been down for so long that every observer saw it.
-    private var wellSince: [Place: Instant] = [:]
+    private var upSince: [Place: Instant] = [:]
     /// The verdicts of each controller, as the store shows them. A change while the store did not show it is not seen.
     private var verdicts: [ControllerID: [Place: Verdict]] = [:]
 
     init(_ setting: Setting) { self.setting = setting }
 
     mutating func see(_ event: WorldEvent, in world: World) -> String? {
-        if edges.isNews(event) { look(at: world) }
+        if edges.isNews(event) { sample(world) }
         switch event {
         case .faultBegan, .faultEnded, .stormEnded: edgeAt = world.scheduler.now
         case .controllerStarted(let controller): verdicts[controller] = [:]
@@ -44,19 +44,19 @@ struct WellForLong: Checker {
         return nil
     }
 
-    private mutating func look(at world: World) {
+    private mutating func sample(_ world: World) {
         for application in setting.applications {
             for region in setting.databaseRegions {
                 let place = Place(application: application, region: region)
                 guard world.services.serves(application, in: region) else {
                     downSince[place] = downSince[place] ?? edgeAt
-                    wellSince[place] = nil
+                    upSince[place] = nil
                     continue
                 }
                 guard let since = downSince.removeValue(forKey: place), edgeAt - since > longEnoughToSee else {
                     continue
                 }
-                wellSince[place] = edgeAt
+                upSince[place] = edgeAt
             }
         }
     }
@@ -69,7 +69,7 @@ struct WellForLong: Checker {
             let place = Place(application: opinion.application, region: opinion.region)
             verdicts[controller]?[place] = opinion.verdict
             guard opinion.verdict == .healthy, let before = earlier[place], before != .healthy,
-                let since = wellSince[place]
+                let since = upSince[place]
             else {
                 continue
             }

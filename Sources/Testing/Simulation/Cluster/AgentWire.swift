@@ -12,7 +12,7 @@ final class AgentWire: ControllerLink, @unchecked Sendable {
     private let input: AsyncStream<ControllerLinkEvent>.Continuation
     private unowned let world: World
     private var connections: [ControllerID: Connection] = [:]
-    private var diary = CheckLog()
+    private var checkLog = CheckLog()
 
     init(of host: AgentHost, hello: AgentHello, process: SimulatedProcess, world: World) {
         self.host = host
@@ -68,7 +68,7 @@ final class AgentWire: ControllerLink, @unchecked Sendable {
     }
 
     private func note(_ report: AgentReport) {
-        for (check, good) in diary.take(report, at: world.scheduler.now) {
+        for (check, good) in checkLog.take(report, at: world.scheduler.now) {
             world.happen(.cameUp(check.check, of: check.subject, by: host.id, after: good))
         }
     }
@@ -120,13 +120,13 @@ final class Connection {
             guard !self.isBroken else { return }
             // If the receiving process is gone, its host tells the sender.
             guard self.gateway.isOpen else { return self.controllerGone() }
-            guard self.isNews(message) else { return }
+            guard self.isFresh(message) else { return }
             self.lastHeard = self.world.scheduler.now
             self.gateway.receive(message, on: self)
         }
     }
 
-    private func isNews(_ message: AgentMessage) -> Bool {
+    private func isFresh(_ message: AgentMessage) -> Bool {
         guard case .report(let report) = message else { return true }
         guard report.number > newestReport else { return false }
         newestReport = report.number
@@ -140,18 +140,18 @@ final class Connection {
         }
     }
 
-    // MARK: The end
+    // MARK: Teardown
 
     /// Closes the connection when the peer has been silent for too long.
     private func watch() {
-        world.scheduler.at(lastHeard + Self.patience) {
+        world.scheduler.at(lastHeard + Self.idleTimeout) {
             guard !self.isBroken else { return }
-            guard self.world.scheduler.now - self.lastHeard >= Self.patience else { return self.watch() }
-            self.end("not heard for \(Self.patience.text)")
+            guard self.world.scheduler.now - self.lastHeard >= Self.idleTimeout else { return self.watch() }
+            self.end("not heard for \(Self.idleTimeout.text)")
         }
     }
 
-    private static var patience: Duration { .seconds(10) }
+    private static var idleTimeout: Duration { .seconds(10) }
 
     private func end(_ reason: String) {
         guard !isBroken else { return }
@@ -247,7 +247,7 @@ final class SimulatedGateway: AgentGateway, @unchecked Sendable {
         answered(try? JSONDecoder().decode(OperatorAnswer.self, from: Data(body)))
     }
 
-    // MARK: The end
+    // MARK: Teardown
 
     func drop() {
         for agent in connections.keys.sorted() { connections[agent]?.controllerGone() }

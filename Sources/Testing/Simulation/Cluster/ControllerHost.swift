@@ -13,7 +13,7 @@ final class ControllerHost: @unchecked Sendable {
     private unowned let world: World
     private(set) var process: SimulatedProcess?
     private(set) var gateway: SimulatedGateway?
-    private var shell: Controller?
+    private var instance: Controller?
     private var isPowered = false
     /// An operator has turned it off permanently.
     private(set) var isGone = false
@@ -66,9 +66,9 @@ final class ControllerHost: @unchecked Sendable {
 
     /// SIGTERM: it shuts down gracefully, and is started again later; killed if it does not exit.
     func stopController(away: Duration) {
-        guard isUp, let process, let shell else { return }
+        guard isUp, let process, let instance else { return }
         process.begin {
-            await shell.leave()
+            await instance.leave()
             guard process.isAlive else { return }
             self.endProcess()
             self.restart(after: away)
@@ -127,7 +127,7 @@ final class ControllerHost: @unchecked Sendable {
             ),
             logger: world.logger(of: id.rawValue)
         )
-        shell = controller
+        instance = controller
         process.start(
             { try? await controller.run() },
             ended: {

@@ -34,7 +34,7 @@ struct SimulatedWeb: WebProbe {
     func probe(_ request: WebRequest, pinnedAddress: String?) async -> Observation {
         let gone = Observation(outcome: .notRun, summary: "the process is gone", took: .zero)
         return await process.wait(orWhenGone: gone) { answer in
-            if request.url == OutsideWatch.url { return showSignOfLife(request, answer) }
+            if request.url == OutsideWatch.url { return sendHeartbeat(request, answer) }
             let result = world.look(at: request, from: site, pinnedAddress: pinnedAddress)
             world.scheduler.after(result.took) { answer(result) }
         }
@@ -42,7 +42,7 @@ struct SimulatedWeb: WebProbe {
 }
 
 extension SimulatedWeb {
-    private func showSignOfLife(_ request: WebRequest, _ answer: @escaping (Observation) -> Void) {
+    private func sendHeartbeat(_ request: WebRequest, _ answer: @escaping (Observation) -> Void) {
         let begin = world.scheduler.now
         let silence = Observation(outcome: .failed, summary: "no answer", took: request.timeout)
         world.scheduler.after(request.timeout) { answer(silence) }
@@ -126,7 +126,7 @@ struct SimulatedDNS: DNSProviderFactory, DNSProvider {
             let silence = Result<Answer, PortError>.failure(
                 PortError(.outcomeUnknown, "the name server did not answer")
             )
-            world.scheduler.after(Self.patience) { answer(silence) }
+            world.scheduler.after(Self.timeout) { answer(silence) }
             world.network.carry(from: site, to: .nameServer) {
                 guard world.names.outages == 0 else { return }
                 let result =
@@ -150,5 +150,5 @@ struct SimulatedDNS: DNSProviderFactory, DNSProvider {
         }
     }
 
-    private static var patience: Duration { .seconds(2) }
+    private static var timeout: Duration { .seconds(2) }
 }

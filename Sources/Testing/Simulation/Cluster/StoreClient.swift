@@ -12,7 +12,7 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     private let hidesItsPlace: Bool
     private let feed: SnapshotFeed
     private var newestSent: UInt64 = 0
-    private var newestTold: UInt64 = 0
+    private var newestDelivered: UInt64 = 0
 
     init(
         _ server: StoreServer,
@@ -44,10 +44,10 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         let number = newestSent
         guard network.reaches(.store, site) else { return }
         scheduler.after(server.delay() + server.weather.watch) {
-            guard self.process.isAlive, number > self.newestTold, self.network.reaches(.store, self.site) else {
+            guard self.process.isAlive, number > self.newestDelivered, self.network.reaches(.store, self.site) else {
                 return
             }
-            self.newestTold = number
+            self.newestDelivered = number
             self.feed.tell(snapshot)
         }
     }
@@ -64,10 +64,10 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
         let result = await process.wait(orWhenGone: gone) { answer in
             guard network.canTalk(site, .store) else {
                 let refused = PortError(.unavailable, "the store cannot be reached")
-                return scheduler.after(Self.patience) { answer(.failure(refused)) }
+                return scheduler.after(Self.timeout) { answer(.failure(refused)) }
             }
             let lost = Result<Answer, PortError>.failure(PortError(.outcomeUnknown, "the store did not answer"))
-            scheduler.after(Self.patience) { answer(lost) }
+            scheduler.after(Self.timeout) { answer(lost) }
             guard !server.loses() else { return }
             scheduler.after(server.delay()) {
                 guard self.network.reaches(self.site, .store) else { return }
@@ -82,14 +82,14 @@ final class StoreClient: CoordinationStore, StoreSession, @unchecked Sendable {
     }
 
     /// How long a client waits for an answer.
-    private static var patience: Duration { .seconds(2) }
+    private static var timeout: Duration { .seconds(2) }
 
     // MARK: CoordinationStore
 
     func register(_ controller: ControllerID, at place: ControllerPlace) async throws(PortError) -> Registration {
-        let told = hidesItsPlace ? ControllerPlace(region: RegionID("beside-\(controller)")) : place
+        let reported = hidesItsPlace ? ControllerPlace(region: RegionID("beside-\(controller)")) : place
         return try await ask { state, _ throws(StoreRefusal) in
-            let process = state.register(controller, at: told)
+            let process = state.register(controller, at: reported)
             return Registration(
                 process: process,
                 snapshot: state.snapshot,

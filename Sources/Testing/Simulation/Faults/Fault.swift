@@ -132,7 +132,7 @@ extension Fault: CustomStringConvertible {
         case .recordChanged(let application): "another program changes the record of \(application)"
         case .tokenReplaced(let application, let text):
             "another program writes \(text ?? "nothing") beside the record of \(application)"
-        case .controllersOrdered(let order): "a person orders other controllers: \(order)"
+        case .controllersOrdered(let request): "a person orders other controllers: \(request)"
         case .ordered(let kind, let application): "a person orders for \(application): \(kind)"
         }
     }

@@ -120,8 +120,8 @@ package struct Setting: Hashable, Sendable {
         setting.fence = random.pick(FenceKind.allCases)
         setting.drift = random.pick([0, 100, 10_000])
         setting.hookFailures = random.pick([0, 0, 0.2])
-        setting.network = weather(&random)
-        setting.store = storeWeather(&random)
+        setting.network = networkConditions(&random)
+        setting.store = storeConditions(&random)
         // Two more controllers, each in a region of its own, so that no region gets a majority.
         if random.chance(0.4) { setting.spareRegions = ["spare1", "spare2"] }
         if random.chance(0.3) { setting.signsOfLifeEvery = .seconds(10) }
@@ -170,7 +170,7 @@ package struct Setting: Hashable, Sendable {
         return detection
     }
 
-    private static func weather(_ random: inout SeededRandom) -> NetworkConditions {
+    private static func networkConditions(_ random: inout SeededRandom) -> NetworkConditions {
         NetworkConditions(
             delay: random.pick([.milliseconds(1)...(.milliseconds(5)), .milliseconds(20)...(.milliseconds(80))]),
             loss: random.pick([0, 0, 0.02, 0.1]),
@@ -179,7 +179,7 @@ package struct Setting: Hashable, Sendable {
         )
     }
 
-    private static func storeWeather(_ random: inout SeededRandom) -> StoreConditions {
+    private static func storeConditions(_ random: inout SeededRandom) -> StoreConditions {
         StoreConditions(
             delay: random.pick([.milliseconds(1)...(.milliseconds(3)), .milliseconds(10)...(.milliseconds(60))]),
             loss: random.pick([0, 0, 0.02, 0.1]),

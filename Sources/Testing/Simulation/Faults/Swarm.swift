@@ -20,9 +20,9 @@ package struct Swarm {
     package static func faults(in setting: Setting, span: Duration) -> [TimedFault] {
         var swarm = Swarm(setting, span: span)
         var faults: [TimedFault] = []
-        let fury = swarm.random.pick([1, 1, 2, 3])
+        let intensity = swarm.random.pick([1, 1, 2, 3])
         for kind in Kind.allCases where swarm.random.chance(kind.likelihood) {
-            for _ in 0..<swarm.random.number(in: 1...kind.most * (kind.strikes ? fury : 1)) {
+            for _ in 0..<swarm.random.number(in: 1...kind.most * (kind.mayCauseFailover ? intensity : 1)) {
                 faults += swarm.draw(kind)
             }
         }
@@ -60,7 +60,7 @@ package struct Swarm {
         }
 
         /// Whether it may cause a failover: some runs have several times as many of these.
-        var strikes: Bool {
+        var mayCauseFailover: Bool {
             switch self {
             case .regionDies, .regionCutOff, .regionHalfCut, .siteCut, .oneWay, .agentKilled, .agentFrozen,
                 .controllerKilled, .controllerFrozen, .leadership, .flapping:
@@ -91,7 +91,7 @@ package struct Swarm {
 
     private mutating func when() -> Duration { random.duration(in: .zero...span) }
 
-    private mutating func while_(_ longest: Duration) -> Duration {
+    private mutating func randomDuration(_ longest: Duration) -> Duration {
         random.duration(in: .milliseconds(100)...random.pick([.seconds(1), .seconds(5), longest]))
     }
 
@@ -106,7 +106,7 @@ package struct Swarm {
     private var sites: [Site] { setting.regions.map { .region($0.id) } + [.store, .nameServer, .customers] }
 
     private mutating func one(_ fault: Fault, atMost longest: Duration?) -> [TimedFault] {
-        [TimedFault(at: when(), lasting: longest.map { while_($0) }, fault)]
+        [TimedFault(at: when(), lasting: longest.map { randomDuration($0) }, fault)]
     }
 
     private mutating func draw(_ kind: Kind) -> [TimedFault] {
@@ -135,7 +135,7 @@ package struct Swarm {
             )
         case .controllerKilled: one(.controllerKilled(controller()), atMost: nil)
         case .controllerStopped:
-            one(.controllerStopped(controller(), away: while_(.seconds(20))), atMost: nil)
+            one(.controllerStopped(controller(), away: randomDuration(.seconds(20))), atMost: nil)
         case .controllerFrozen: one(.controllerFrozen(controller()), atMost: .seconds(15))
         case .controllerClock:
             one(.controllerClockStepped(controller(), by: random.pick([.seconds(5), .seconds(-5)])), atMost: nil)
@@ -146,7 +146,7 @@ package struct Swarm {
         case .nameServer: one(.nameServerDown, atMost: .seconds(10))
         case .throttling: one(.nameServerThrottles, atMost: .seconds(20))
         case .record: one(.recordChanged(application()), atMost: nil)
-        case .token: one(.tokenReplaced(application(), by: strangersToken()), atMost: nil)
+        case .token: one(.tokenReplaced(application(), by: foreignToken()), atMost: nil)
         case .flapping: flap()
         case .move: one(.ordered(move(), application()), atMost: nil)
         case .freeze: one(.ordered(.freeze(.seconds(10)), application()), atMost: nil)
@@ -154,7 +154,7 @@ package struct Swarm {
         case .steer: one(.ordered(random.pick([.abort, .retry, .skip]), application()), atMost: nil)
         case .plan: one(.ordered(.applyPlan, application()), atMost: nil)
         case .controllerSet:
-            setting.spareRegions.isEmpty ? [] : one(.controllersOrdered(controllersOrder()), atMost: nil)
+            setting.spareRegions.isEmpty ? [] : one(.controllersOrdered(controllerSetChange()), atMost: nil)
         case .agentRecord: damage()
         case .agentDiskLost: one(.agentDiskLost(agent()), atMost: .seconds(15))
         case .agentFence: one(.agentFenceUnsound(agent()), atMost: .seconds(60))
@@ -168,10 +168,10 @@ package struct Swarm {
     private mutating func breakGlass() -> [TimedFault] {
         guard setting.founders.count > 1 else { return [] }
         let (at, controller) = (when(), random.pick(setting.founders))
-        let patience = random.duration(in: .seconds(1)...(.seconds(20)))
+        let delay = random.duration(in: .seconds(1)...(.seconds(20)))
         return [
-            TimedFault(at: at, lasting: patience + .seconds(1), .storeDown),
-            TimedFault(at: at + patience, .glassBroken(at: controller, declaring: true)),
+            TimedFault(at: at, lasting: delay + .seconds(1), .storeDown),
+            TimedFault(at: at + delay, .glassBroken(at: controller, declaring: true)),
         ]
     }
 
@@ -184,11 +184,11 @@ package struct Swarm {
         random.pick([.failover(nil), .switchover(nil), .failback, .switchover(random.pick(setting.databaseRegions))])
     }
 
-    private mutating func controllersOrder() -> ControllerSetChange {
+    private mutating func controllerSetChange() -> ControllerSetChange {
         .toSize(random.pick([1, 3, 3, 5]), choice: random.number(in: 0...99))
     }
 
-    private mutating func strangersToken() -> String? {
+    private mutating func foreignToken() -> String? {
         random.pick([nil, "v=spf1 -all", DNSToken(application: "other", epoch: 7, region: "elsewhere").description])
     }
 
@@ -210,7 +210,7 @@ package struct Swarm {
     /// Both ways, at once.
     private mutating func cutOff(_ site: Site, from others: [Site]) -> [TimedFault] {
         let at = when()
-        let lasting = while_(.seconds(60))
+        let lasting = randomDuration(.seconds(60))
         return others.filter { $0 != site }.flatMap { other in
             [
                 TimedFault(at: at, lasting: lasting, .cut(from: site, to: other)),

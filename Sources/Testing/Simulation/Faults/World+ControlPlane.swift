@@ -3,8 +3,8 @@ import OperatorAPI
 
 // Changes to the controller set, as a careful operator would make them.
 extension World {
-    func change(_ order: ControllerSetChange) {
-        switch order {
+    func change(_ request: ControllerSetChange) {
+        switch request {
         case .exactly(let change): ask(change)
         case .toSize(let size, let choice):
             if store.state.snapshot.controllerSet.outgoing != nil { return ask(.cancel) }
@@ -64,7 +64,7 @@ extension World {
         let now = Timestamp(milliseconds: 1_700_000_000_000) + scheduler.now.sinceBoot
         store.restore(asOf: scheduler.now - age, at: now)
         for controller in controllers { controller.startController() }
-        declareUntilItIsTaken()
+        declareUntilAccepted()
     }
 
     /// Nothing can be decided any more. `holdfast break-glass` requires two operators (safety contract, 3.5), who vouch
@@ -86,7 +86,7 @@ extension World {
         // Earlier backups belong to controllers that no longer exist.
         store.firstBackup = store.journal.count
         survivor.startController()
-        if declaring { declareUntilItIsTaken() }
+        if declaring { declareUntilAccepted() }
     }
 
     private func rememberWhereWritesGo() {
@@ -96,20 +96,24 @@ extension World {
     }
 
     /// The operator who restored it checks repeatedly which applications still need a declaration.
-    private func declareUntilItIsTaken() {
-        scheduler.after(Self.deliberation) {
+    private func declareUntilAccepted() {
+        scheduler.after(Self.declarationDelay) {
             let held = self.setting.applications.filter { self.isHeld($0) }
             for application in held {
                 guard let region = self.lastKnown[application] else { continue }
-                let order = OperatorCommand.declare(application: application, active: region, reason: "writes go there")
-                self.leader?.ask(order, by: "ada")
+                let request = OperatorCommand.declare(
+                    application: application,
+                    active: region,
+                    reason: "writes go there"
+                )
+                self.leader?.ask(request, by: "ada")
             }
-            if !held.isEmpty || self.leader == nil { self.declareUntilItIsTaken() }
+            if !held.isEmpty || self.leader == nil { self.declareUntilAccepted() }
         }
     }
 
     /// Long enough to catch a controller that acts without waiting for the declaration.
-    private static var deliberation: Duration { .seconds(6) }
+    private static var declarationDelay: Duration { .seconds(6) }
 
     /// Whether a restored application still waits for the declaration of its active region.
     func isHeld(_ application: ApplicationID) -> Bool {

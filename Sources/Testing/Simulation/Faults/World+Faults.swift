@@ -55,8 +55,8 @@ extension World {
             names.drift(setting.record(of: application), to: ["203.0.113.66"])
         case .tokenReplaced(let application, let text):
             names.replaceToken(beside: setting.record(of: application), by: text)
-        case .ordered(let kind, let application): order(kind, for: application)
-        case .controllersOrdered(let order): change(order)
+        case .ordered(let kind, let application): submit(kind, for: application)
+        case .controllersOrdered(let request): change(request)
         }
     }
 
@@ -146,9 +146,9 @@ extension World {
         }
     }
 
-    // MARK: People
+    // MARK: Operator commands
 
-    private func order(_ kind: OperatorActionKind, for application: ApplicationID) {
+    private func submit(_ kind: OperatorActionKind, for application: ApplicationID) {
         ask(commands(kind, application), by: "ada")
     }
 
@@ -187,7 +187,7 @@ extension World {
         return .applyPlan(source: text, fileName: "\(application).yaml", reason: "a new draft", dryRun: false)
     }
 
-    // MARK: What people see in the journal
+    // MARK: Journal queries
 
     func openExecutions(of application: ApplicationID) -> [ExecutionHeader] {
         var open: [ExecutionHeader] = []

@@ -15,7 +15,7 @@ final class AgentHost: @unchecked Sendable {
     private(set) var link: AgentWire?
     /// The status on the agent's loopback port.
     fileprivate(set) var status: AgentStatus?
-    fileprivate var lastRound = Instant.boot
+    fileprivate var lastKeepAlive = Instant.boot
     private var isPowered = false
     private var stoppedAt: Instant?
     private var hasUnsoundFences = false
@@ -108,7 +108,7 @@ final class AgentHost: @unchecked Sendable {
         let wire = AgentWire(of: self, hello: hello(recollection.process), process: process, world: world)
         self.process = process
         link = wire
-        lastRound = clock.now.instant
+        lastKeepAlive = clock.now.instant
         let agent = Agent(
             id: id,
             region: region,
@@ -190,10 +190,10 @@ final class AgentHost: @unchecked Sendable {
     /// The watchdog of the unit: an agent whose loop stalls is killed in time to fence within the bound.
     private func watch(_ watched: SimulatedProcess) {
         guard let limit = watchdog else { return }
-        let check = clock.trueTime(of: lastRound + limit)
+        let check = clock.trueTime(of: lastKeepAlive + limit)
         world.scheduler.at(max(check, world.scheduler.now + .milliseconds(1))) {
             guard self.process === watched, watched.isAlive else { return }
-            if self.clock.now.instant - self.lastRound >= limit { self.killAgent() } else { self.watch(watched) }
+            if self.clock.now.instant - self.lastKeepAlive >= limit { self.killAgent() } else { self.watch(watched) }
         }
     }
 
@@ -216,7 +216,7 @@ private struct HostSupervisor: ServiceManager {
     let process: SimulatedProcess
 
     func loopRan() {
-        if process.isAlive { host.lastRound = host.clock.now.instant }
+        if process.isAlive { host.lastKeepAlive = host.clock.now.instant }
     }
 
     func ready() { loopRan() }
@@ -234,22 +234,22 @@ struct SimulatedHooks: HookRunner {
     var hooks: [HookName] { Self.names }
     var ledger: HookLedgerID { host.disk.ledger }
 
-    func carryOut(_ order: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
-        if let known = host.disk.hooks[order.key] { return HookStatus(key: order.key, state: known) }
-        guard order.isRemembered(in: ledger) else { return HookStatus(key: order.key, state: .interrupted) }
-        guard order.purpose == .run else { return HookStatus(key: order.key, state: .notStarted) }
-        host.disk.hooks[order.key] = .running
+    func carryOut(_ request: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
+        if let known = host.disk.hooks[request.key] { return HookStatus(key: request.key, state: known) }
+        guard request.isRemembered(in: ledger) else { return HookStatus(key: request.key, state: .interrupted) }
+        guard request.purpose == .run else { return HookStatus(key: request.key, state: .notStarted) }
+        host.disk.hooks[request.key] = .running
         let state = await process.wait(orWhenGone: HookStatus.State.interrupted) { answer in
-            world.happen(.hookStarted(order, host.id))
+            world.happen(.hookStarted(request, host.id))
             let (took, end) = world.hookOutcome()
             // A restore takes a while, so faults can hit the drill.
-            world.scheduler.after(order.hook == "rehearse" ? took + .seconds(8) : took) {
-                if case .succeeded = end, process.isAlive { world.happen(.hookSucceeded(order, host.id)) }
+            world.scheduler.after(request.hook == "rehearse" ? took + .seconds(8) : took) {
+                if case .succeeded = end, process.isAlive { world.happen(.hookSucceeded(request, host.id)) }
                 answer(end)
             }
         }
-        if process.isAlive { host.disk.hooks[order.key] = state }
-        return HookStatus(key: order.key, state: state)
+        if process.isAlive { host.disk.hooks[request.key] = state }
+        return HookStatus(key: request.key, state: state)
     }
 
     func stop(_ key: HookKey) async {}

@@ -16,7 +16,7 @@ final class FenceDevice: @unchecked Sendable {
     /// It was open when its host was stopped.
     private var wasOpen = false
     /// Incremented by every command, which voids whatever an earlier one had pending.
-    private var order: UInt64 = 0
+    private var generation: UInt64 = 0
     /// Is called whenever writes become possible or impossible.
     var observer: (_ isOpen: Bool) -> Void = { _ in }
 
@@ -49,28 +49,28 @@ final class FenceDevice: @unchecked Sendable {
     /// Lets writes in until the deadline. Writes may get through from now on.
     func open(until deadline: Instant) -> Bool {
         guard clock.now.instant < deadline else { return false }
-        order += 1
+        generation += 1
         self.deadline = deadline
         set(true)
-        if kind == .kernel { expire(at: deadline, order) }
+        if kind == .kernel { expire(at: deadline, generation) }
         return true
     }
 
-    private func expire(at deadline: Instant, _ order: UInt64) {
+    private func expire(at deadline: Instant, _ generation: UInt64) {
         scheduler.at(clock.trueTime(of: deadline)) {
-            guard self.order == order else { return }
+            guard self.generation == generation else { return }
             // A paused clock runs late, and so does the kernel's timer.
-            guard self.clock.now.instant >= deadline else { return self.expire(at: deadline, order) }
+            guard self.clock.now.instant >= deadline else { return self.expire(at: deadline, generation) }
             self.set(false)
         }
     }
 
     /// Begins to close; `closed` is called when writes are impossible.
     func close(_ closed: @escaping () -> Void = {}) {
-        order += 1
-        let order = order
+        generation += 1
+        let generation = generation
         scheduler.after(closingTime()) {
-            if self.order == order { self.set(false) }
+            if self.generation == generation { self.set(false) }
             closed()
         }
     }
@@ -106,7 +106,7 @@ final class FenceDevice: @unchecked Sendable {
 
     /// The power is gone, and with it every writer here.
     func cutPower() {
-        order += 1
+        generation += 1
         wasOpen = false
         set(false)
     }
@@ -114,9 +114,9 @@ final class FenceDevice: @unchecked Sendable {
     /// The agent is gone. At the deadline its supervisor closes fences that do not close by themselves, unless a successor has taken over.
     func agentGone() {
         guard kind == .command, isOpen else { return }
-        let order = order
+        let generation = generation
         scheduler.at(clock.trueTime(of: deadline)) {
-            if self.order == order { self.close() }
+            if self.generation == generation { self.close() }
         }
     }
 }
@@ -141,10 +141,10 @@ struct SimulatedFence: Fence {
         return wasOpen ? .wasOpen : .wasClosed
     }
 
-    func open(until deadline: Instant) async -> Bool { await order(until: deadline) }
-    func extend(until deadline: Instant) async -> Renewal { await order(until: deadline) ? .inTime : .failed }
+    func open(until deadline: Instant) async -> Bool { await permit(until: deadline) }
+    func extend(until deadline: Instant) async -> Renewal { await permit(until: deadline) ? .inTime : .failed }
 
-    private func order(until deadline: Instant) async -> Bool {
+    private func permit(until deadline: Instant) async -> Bool {
         await process.wait(orWhenGone: false) { answer in
             let isOpen = device.open(until: deadline)
             scheduler.after(.milliseconds(1)) { answer(isOpen) }

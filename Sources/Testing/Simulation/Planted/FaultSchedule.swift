@@ -9,7 +9,7 @@ final class FaultSchedule {
     let world: World
     var random: SeededRandom
     var application: ApplicationID { world.setting.applications.first ?? "" }
-    private var restsUntil = Instant.boot
+    private var pausedUntil = Instant.boot
     private var isOver = false
 
     init(_ bug: PlantedBug, in world: World) {
@@ -31,14 +31,14 @@ final class FaultSchedule {
     }
 
     func see(_ event: WorldEvent) {
-        guard !isOver, world.scheduler.now >= restsUntil else { return }
+        guard !isOver, world.scheduler.now >= pausedUntil else { return }
         react(to: event)
     }
 
     /// Prevents a repetition of the last action for a while.
-    private func rest(for duration: Duration) { restsUntil = world.scheduler.now + duration }
+    private func rest(for duration: Duration) { pausedUntil = world.scheduler.now + duration }
 
-    // MARK: What an ordeal is made of
+    // MARK: Building blocks
 
     func after(_ delay: Duration, _ body: @escaping () -> Void) { world.scheduler.after(delay, body) }
 
@@ -58,21 +58,26 @@ final class FaultSchedule {
     func move(in delay: Duration = .zero, tries: Int = 1) {
         after(delay) {
             guard self.world.store.state.snapshot.applications[self.application]?.openProposal == nil else { return }
-            let order = MoveRequest(kind: .switchover, application: self.application, target: nil, reason: "an ordeal")
-            self.world.leader?.ask(.move(order), by: "ada")
+            let request = MoveRequest(
+                kind: .switchover,
+                application: self.application,
+                target: nil,
+                reason: "an ordeal"
+            )
+            self.world.leader?.ask(.move(request), by: "ada")
             if tries > 1 { self.move(in: .seconds(1), tries: tries - 1) }
         }
     }
 
     /// Nothing gets from the sites to the region for a while.
-    private func deafen(_ region: RegionID, to sites: [Site], for duration: Duration) {
+    private func cutInbound(_ region: RegionID, from sites: [Site], for duration: Duration) {
         for site in sites where site != .region(region) {
             strike(.cut(from: site, to: .region(region)), for: duration)
         }
     }
 
     /// Nothing gets from the region to the sites for a while.
-    private func silence(_ region: RegionID, to sites: [Site], for duration: Duration) {
+    private func cutOutbound(_ region: RegionID, to sites: [Site], for duration: Duration) {
         for site in sites where site != .region(region) {
             strike(.cut(from: .region(region), to: site), for: duration)
         }
@@ -89,9 +94,9 @@ final class FaultSchedule {
     }
 
     /// Nothing gets between the two regions for a while.
-    private func part(_ region: RegionID, from other: RegionID) {
-        silence(region, to: [.region(other)], for: .seconds(18))
-        deafen(region, to: [.region(other)], for: .seconds(18))
+    private func partition(_ region: RegionID, from other: RegionID) {
+        cutOutbound(region, to: [.region(other)], for: .seconds(18))
+        cutInbound(region, from: [.region(other)], for: .seconds(18))
     }
 
     func breakDown(_ region: RegionID, for duration: Duration) {
@@ -127,14 +132,14 @@ extension FaultSchedule {
             if bug == .leaseFromReceipt { slowDown(region, by: .milliseconds(2500), for: .seconds(14)) }
             let wait = world.setting.detection.lease.longestHold
             after(.seconds(4)) {
-                self.silence(region, to: self.everywhere, for: wait + .seconds(6))
+                self.cutOutbound(region, to: self.everywhere, for: wait + .seconds(6))
                 self.move(in: self.some(0...300))
             }
             return wait + .seconds(18)
         case .grantsCountWhileClosing:
             makeFence(guardians)
             after(some(300...2000)) {
-                self.deafen(region, to: self.controllerSites, for: .seconds(6))
+                self.cutInbound(region, from: self.controllerSites, for: .seconds(6))
                 self.move()
             }
             return .seconds(16)
@@ -147,14 +152,14 @@ extension FaultSchedule {
             move(tries: 3)
             return .seconds(9)
         case .strangersAreNotWaitedFor:
-            silence(region, to: everywhere, for: .seconds(14))
+            cutOutbound(region, to: everywhere, for: .seconds(14))
             killControllers()
             move(in: .seconds(1), tries: 8)
             return .seconds(28)
-        case .handsOverBeforeItIsStored: return stopUnheardByTheStore()
+        case .handsOverBeforeItIsStored: return stopWhileStoreIsUnreachable()
         case .lastGrantsAreForgottenEarly: return stopFollowers()
         case .oldGrantsEndAtOnce: return changeControllers()
-        case .laterEpochsAreIgnored: return putStoreBack()
+        case .laterEpochsAreIgnored: return rollBackStore()
         case .restoreAsksNobody:
             move(tries: 3)
             after(.seconds(12) + some(0...3000)) {
@@ -163,17 +168,19 @@ extension FaultSchedule {
             return .seconds(45)
         case .oneVerdictIsEnough:
             // All regions see the region down, and the followers receive reports from too few of them.
-            for place in otherRegions { part(region, from: place) }
-            for site in controllerSites where site != world.leader?.site { silence("c", to: [site], for: .seconds(18)) }
+            for place in otherRegions { partition(region, from: place) }
+            for site in controllerSites where site != world.leader?.site {
+                cutOutbound("c", to: [site], for: .seconds(18))
+            }
             return .seconds(45)
         case .isolatedIsFailed:
             // One region still sees it up.
-            silence(region, to: controllerSites, for: .seconds(18))
-            deafen(region, to: controllerSites, for: .seconds(18))
-            for place in otherRegions.dropLast() { part(region, from: place) }
+            cutOutbound(region, to: controllerSites, for: .seconds(18))
+            cutInbound(region, from: controllerSites, for: .seconds(18))
+            for place in otherRegions.dropLast() { partition(region, from: place) }
             return .seconds(45)
         case .neverSeenUpCounts:
-            for place in otherRegions { part(region, from: place) }
+            for place in otherRegions { partition(region, from: place) }
             after(.milliseconds(200)) {
                 self.world.leader?.ask(self.world.applyPlan(of: self.application, draft: 0), by: "ada")
             }
@@ -216,15 +223,15 @@ extension FaultSchedule {
             return .seconds(60)
         case .sourceHealthIsIgnored:
             // All regions see the region down, and the leader receives reports from too few of them.
-            for place in otherRegions { part(region, from: place) }
+            for place in otherRegions { partition(region, from: place) }
             let leader = world.leader.map { [$0.site] } ?? []
-            for place in otherRegions.suffix(2) { silence(place, to: leader, for: .seconds(18)) }
+            for place in otherRegions.suffix(2) { cutOutbound(place, to: leader, for: .seconds(18)) }
             return .seconds(45)
         case .placesAreNotKept:
             strike(.powerLoss(region), for: .seconds(60))
             return .seconds(200)
         case .proposalsAreNeverClosed:
-            silence(region, to: everywhere, for: .seconds(20))
+            cutOutbound(region, to: everywhere, for: .seconds(20))
             move(in: .milliseconds(200))
             after(.milliseconds(400)) { self.breakDown(other, for: .seconds(58)) }
             return .seconds(100)
@@ -252,14 +259,14 @@ extension FaultSchedule {
 
     /// The controller issues handover grants and restarts, the store records none of them, and its lease holders go
     /// silent.
-    private func stopUnheardByTheStore() -> Duration {
+    private func stopWhileStoreIsUnreachable() -> Duration {
         let region = source
         for controller in world.controllers { strike(.controllerStopped(controller.id, away: .seconds(1))) }
         for site in controllerSites {
             strike(.cut(from: site, to: .store), for: .seconds(11))
             strike(.cut(from: .store, to: site), for: .seconds(11))
         }
-        after(.milliseconds(5600)) { self.silence(region, to: self.everywhere, for: .seconds(34)) }
+        after(.milliseconds(5600)) { self.cutOutbound(region, to: self.everywhere, for: .seconds(34)) }
         move(in: .seconds(5), tries: 14)
         return .seconds(70)
     }
@@ -272,7 +279,7 @@ extension FaultSchedule {
         for (index, follower) in world.controllers.filter({ $0.id != leader.id }).enumerated() {
             after(.seconds(2 * index)) { self.strike(.controllerStopped(follower.id, away: .seconds(14))) }
         }
-        after(.seconds(6)) { self.silence(region, to: self.everywhere, for: .seconds(50)) }
+        after(.seconds(6)) { self.cutOutbound(region, to: self.everywhere, for: .seconds(50)) }
         move(in: .seconds(7), tries: 20)
         return .seconds(80)
     }
@@ -281,7 +288,7 @@ extension FaultSchedule {
     private func changeControllers() -> Duration {
         let founders = world.setting.founders
         let joiners = world.controllers.filter { !founders.contains($0.id) }
-        silence(source, to: joiners.map(\.site), for: .seconds(40))
+        cutOutbound(source, to: joiners.map(\.site), for: .seconds(40))
         after(.seconds(7) + some(0...2000)) {
             self.strike(.controllersOrdered(.exactly(.add(joiners.map(\.id)))))
         }
@@ -292,11 +299,11 @@ extension FaultSchedule {
     /// it, and report it.
     ///
     /// No store may go back (rule 8): the event is reported, so that the effect of the missing clause can be seen.
-    private func putStoreBack() -> Duration {
+    private func rollBackStore() -> Duration {
         let (older, records) = (world.store.state, world.store.journal.count)
         let source = source
-        silence(source, to: controllerSites, for: .seconds(29))
-        deafen(source, to: controllerSites, for: .seconds(29))
+        cutOutbound(source, to: controllerSites, for: .seconds(29))
+        cutInbound(source, from: controllerSites, for: .seconds(29))
         move(in: .seconds(1), tries: 15)
         after(.seconds(22)) {
             guard self.source != source else { return }
@@ -326,8 +333,8 @@ extension FaultSchedule {
             rest(for: .seconds(12))
             breakDown(proposal.target, for: .seconds(60))
         case .controllers(.setChanged(let set, _, _)) where bug == .oldGrantsEndAtOnce && set.outgoing != nil:
-            deafen(source, to: controllerSites, for: .seconds(40))
-            silence(source, to: controllerSites, for: .seconds(40))
+            cutInbound(source, from: controllerSites, for: .seconds(40))
+            cutOutbound(source, to: controllerSites, for: .seconds(40))
             move(in: some(500...1500), tries: 12)
         case .incident(.opened) where bug == .effectWindowIsIgnored:
             rest(for: .seconds(35))

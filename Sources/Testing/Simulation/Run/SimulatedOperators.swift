@@ -64,12 +64,12 @@ final class SimulatedOperators {
     /// Does what an operator would: unfreezes, approves, and unblocks waiting executions, until there is nothing to do.
     func clearUp() {
         world.scheduler.after(.seconds(2)) {
-            self.look()
+            self.pollStatus()
             self.clearUp()
         }
     }
 
-    private func look() {
+    private func pollStatus() {
         guard let leader = world.leader else { return }
         leader.gateway?.ask(.status, by: name) { answer in
             guard case .status(let status)? = answer?.body else { return }
@@ -102,12 +102,12 @@ final class SimulatedOperators {
     private func help(_ execution: ExecutionView) -> [OperatorCommand] {
         guard execution.state == .waitingForPerson else { return [] }
         let waiting = execution.steps.filter { $0.state == .failed || $0.state == .inDoubt }
-        guard waiting.allSatisfy({ $0.attempt < Self.patience }) else {
+        guard waiting.allSatisfy({ $0.attempt < Self.maxAttempts }) else {
             return [.abort(execution.id, reason: "trying again does not mend it")]
         }
         return waiting.map { .retry(execution.id, step: $0.id, reason: "the storm is over") }
     }
 
     /// Attempts of one step, those that its own policy makes included.
-    private static var patience: Int { 15 }
+    private static var maxAttempts: Int { 15 }
 }

@@ -16,7 +16,7 @@ package final class Simulation {
     /// When the last proposal was opened: a cool-down may be counted from then.
     private var lastProposal: Instant?
     /// The faults for a planted bug.
-    private var ordeal: FaultSchedule?
+    private var faultSchedule: FaultSchedule?
     private let tell: ((Duration, WorldEvent) -> Void)?
 
     /// - Parameters:
@@ -48,7 +48,7 @@ package final class Simulation {
         world.observer = { [unowned self] in see($0) }
         setUp()
         strike()
-        ordeal?.end()
+        faultSchedule?.end()
         if PlantedBug.sought?.breaksLiveness ?? true { recover() }
         if PlantedBug.sought == nil { loseTheActiveRegion() }
         report.violation = broken
@@ -63,7 +63,7 @@ package final class Simulation {
         tell?(time, event)
         checkers.see(event, in: world, at: time)
         note(event)
-        ordeal?.see(event)
+        faultSchedule?.see(event)
         if broken == nil { broken = checkers.violation }
     }
 
@@ -115,8 +115,8 @@ package final class Simulation {
     private func strike() {
         world.store.firstBackup = world.store.journal.count
         world.stormUp()
-        ordeal = PlantedBug.sought.map { FaultSchedule($0, in: world) }
-        ordeal?.begin()
+        faultSchedule = PlantedBug.sought.map { FaultSchedule($0, in: world) }
+        faultSchedule?.begin()
         for timed in faults {
             world.scheduler.after(timed.at) { self.world.strike(timed) }
         }

@@ -10,7 +10,7 @@ struct Chronicle {
     private(set) var mostMovesAtOnce = 0
     private var moving: Set<String> = []
     /// The applications that are not healthy when the story ends.
-    private var troubles: [ApplicationID: String] = [:]
+    private var problems: [ApplicationID: String] = [:]
 
     init(_ setting: Setting, homes: [ApplicationID: RegionID]) {
         self.setting = setting
@@ -26,7 +26,7 @@ struct Chronicle {
 
     mutating func add(_ line: StoryLine) { lines.append(line) }
 
-    mutating func close(_ troubles: [ApplicationID: String]) { self.troubles = troubles }
+    mutating func close(_ problems: [ApplicationID: String]) { self.problems = problems }
 
     /// A move is in progress from its proposal to its end.
     private mutating func count(_ event: JournalEvent) {
@@ -70,7 +70,7 @@ struct Chronicle {
     }
 
     func trouble(with application: ApplicationID, in region: RegionID) -> String? {
-        if let trouble = troubles[application] { return trouble }
+        if let problem = problems[application] { return problem }
         let last = moves(of: application).last?.region ?? homes[application]
         return last == region ? nil : "it was \(stations(of: application))"
     }
@@ -94,7 +94,7 @@ struct Chronicle {
         return nil
     }
 
-    // MARK: What people read
+    // MARK: Pages and timeline
 
     func pages(_ window: Window, about text: String) -> [String] {
         events.compactMap { time, event in

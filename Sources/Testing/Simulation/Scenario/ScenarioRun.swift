@@ -13,7 +13,7 @@ package final class ScenarioRun {
     private var beginning: Instant?
     private var waiting: [(cue: Cue, occasions: [Occasion])] = []
     /// Faults that have begun and have no end of their own.
-    private var struck: [Fault] = []
+    private var openFaults: [Fault] = []
 
     /// - Parameters:
     ///   - script: the scenario to run.
@@ -31,7 +31,7 @@ package final class ScenarioRun {
         let start = world.scheduler.now
         world.observer = { [unowned self] in see($0, since: start) }
         setUp()
-        let trouble = world.isWell ? nil : world.troubles
+        let problem = world.isWell ? nil : world.troubles
         play()
         let failures = script.expectations.map { expectation in
             ExpectationResult(text: expectation.text, failure: expectation.failure(in: chronicle))
@@ -39,13 +39,13 @@ package final class ScenarioRun {
         return ScenarioReport(
             name: script.name,
             lines: chronicle.lines,
-            results: trouble.map { [ExpectationResult(text: "the cluster comes up", failure: $0)] }
+            results: problem.map { [ExpectationResult(text: "the cluster comes up", failure: $0)] }
                 ?? failures.withoutRepetitions,
             violation: checkers.violation
         )
     }
 
-    // MARK: Seeing
+    // MARK: Events
 
     private func see(_ event: WorldEvent, since start: Instant) {
         tell?(world.scheduler.now - (beginning ?? start), event)
@@ -72,7 +72,7 @@ package final class ScenarioRun {
         world.scheduler.run(until: world.scheduler.now + duration) { checkers.violation == nil }
     }
 
-    // MARK: Acts
+    // MARK: Phases
 
     private func setUp() {
         world.calmDown()
@@ -99,12 +99,12 @@ package final class ScenarioRun {
             }
         }
         run(for: script.span)
-        let troubles = script.setting.applications.map { ($0, world.trouble(with: $0)) }
-        chronicle.close(Dictionary(uniqueKeysWithValues: troubles).compactMapValues { $0 })
+        let problems = script.setting.applications.map { ($0, world.trouble(with: $0)) }
+        chronicle.close(Dictionary(uniqueKeysWithValues: problems).compactMapValues { $0 })
         world.end()
     }
 
-    // MARK: Deeds
+    // MARK: Actions
 
     private func perform(_ cue: Cue) {
         note(cue.deedText)
@@ -119,13 +119,13 @@ package final class ScenarioRun {
     private func strike(_ cue: Cue) {
         let faults = cue.deed.faults(in: world)
         for fault in faults { world.strike(TimedFault(at: .zero, lasting: cue.deed.lasting, fault)) }
-        guard let lasting = cue.deed.lasting else { return struck += faults }
+        guard let lasting = cue.deed.lasting else { return openFaults += faults }
         world.scheduler.after(lasting) { self.note("over: \(cue.deedText)") }
     }
 
     private func end(_ isMeant: (Fault) -> Bool) {
-        for fault in struck where isMeant(fault) { world.end(fault) }
-        struck.removeAll(where: isMeant)
+        for fault in openFaults where isMeant(fault) { world.end(fault) }
+        openFaults.removeAll(where: isMeant)
     }
 
     private func note(_ what: String) {

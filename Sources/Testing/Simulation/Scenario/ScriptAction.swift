@@ -183,8 +183,8 @@ enum Occasion: Hashable, Sendable {
     func isGiven(by event: WorldEvent) -> Bool {
         switch (self, event) {
         case (.voteIsCast, .voted), (.dnsIsRead, .dnsRead), (.dnsIsWritten, .dnsWritten): true
-        case (.hookStarts(let hook), .hookStarted(let order, _)): order.hook == hook
-        case (.hookHasRun(let hook), .hookSucceeded(let order, _)): order.hook == hook
+        case (.hookStarts(let hook), .hookStarted(let request, _)): request.hook == hook
+        case (.hookHasRun(let hook), .hookSucceeded(let request, _)): request.hook == hook
         case (_, .journalled(let record)): isGiven(by: record.event)
         default: false
         }

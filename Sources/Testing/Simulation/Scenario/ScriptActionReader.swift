@@ -226,18 +226,18 @@ struct CommandReader {
     /// `failover of app1 to b accepting 5m`, or `… accepting unknown loss`
     private func move(_ kind: MoveRequest.Kind, _ line: inout ScriptLine) throws(ScriptError) -> MoveRequest {
         try line.require("of")
-        var order = MoveRequest(
+        var request = MoveRequest(
             kind: kind,
             application: try names.application(&line),
             target: nil,
             reason: "as ordered"
         )
-        if line.take("to") { order.target = try names.region(&line) }
+        if line.take("to") { request.target = try names.region(&line) }
         if line.take("accepting unknown loss") {
-            order.overrides = [.unknownLoss]
+            request.overrides = [.unknownLoss]
         } else if line.take("accepting") {
-            order.acceptedLoss = try line.duration()
+            request.acceptedLoss = try line.duration()
         }
-        return order
+        return request
     }
 }

@@ -3,7 +3,7 @@ import Domain
 /// A cluster as far as the lines read so far describe it.
 struct SettingDraft {
     private(set) var span: Duration?
-    private var said: Set<String> = []
+    private var seenKeywords: Set<String> = []
     private var regions: [Setting.Region] = []
     private var controllerRegions: [RegionID] = []
     private var spareRegions: [RegionID] = []
@@ -19,7 +19,7 @@ struct SettingDraft {
     ]
 
     mutating func read(_ word: String, _ line: inout ScriptLine) throws(ScriptError) {
-        guard said.insert(word).inserted else {
+        guard seenKeywords.insert(word).inserted else {
             throw line.error("there are two lines \"\(word)\": keep one of them")
         }
         switch word {
@@ -35,7 +35,7 @@ struct SettingDraft {
         }
     }
 
-    // MARK: Who is where
+    // MARK: Topology
 
     private mutating func readRegions(_ line: inout ScriptLine) throws(ScriptError) {
         repeat {
@@ -62,7 +62,7 @@ struct SettingDraft {
         return places
     }
 
-    // MARK: How it is
+    // MARK: Options
 
     private mutating func readDetail(_ word: String, _ line: inout ScriptLine) throws(ScriptError) {
         switch word {
@@ -104,28 +104,28 @@ struct SettingDraft {
             try line.require("every")
             let interval = try line.duration()
             adjust.append { ($0.drillsEvery, $0.drillsMove) = (interval, isMoving) }
-        case "messages": try readWeather(&line)
+        case "messages": try readNetworkConditions(&line)
         default: try readTiming(word, &line)
         }
     }
 
     /// `messages 20ms to 80ms, 2% lost, 10% twice, 2% late`
-    private mutating func readWeather(_ line: inout ScriptLine) throws(ScriptError) {
+    private mutating func readNetworkConditions(_ line: inout ScriptLine) throws(ScriptError) {
         let shortest = try line.duration()
         try line.require("to")
         let longest = try line.duration()
         guard shortest <= longest else { throw line.error("\(shortest.text) is more than \(longest.text): swap them") }
-        var weather = NetworkConditions(delay: shortest...longest)
+        var conditions = NetworkConditions(delay: shortest...longest)
         while line.take(",") {
             let part = try line.percentage()
             switch try line.word("lost, twice or late") {
-            case "lost": weather.loss = part
-            case "twice": weather.duplicates = part
-            case "late": weather.longDelays = part
+            case "lost": conditions.loss = part
+            case "twice": conditions.duplicates = part
+            case "late": conditions.longDelays = part
             case let word: throw line.error("messages are lost, twice or late, not \"\(word)\"")
             }
         }
-        adjust.append { $0.network = weather }
+        adjust.append { $0.network = conditions }
     }
 
     private mutating func readTiming(_ word: String, _ line: inout ScriptLine) throws(ScriptError) {
@@ -144,7 +144,7 @@ struct SettingDraft {
         }
     }
 
-    // MARK: The end
+    // MARK: Result
 
     /// The setting that all lines together describe; `place` is where a missing line is reported.
     func setting(or place: ScriptError) throws(ScriptError) -> Setting {

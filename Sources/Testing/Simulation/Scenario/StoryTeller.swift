@@ -23,10 +23,10 @@ struct StoryTeller {
                 who: vote.controller.rawValue,
                 what: "votes for proposal \(vote.proposal) of \(vote.application)"
             )
-        case .hookStarted(let order, let agent):
-            StoryLine(time: time, who: agent.rawValue, what: "runs \(order.hook) for \(order.key.execution)")
-        case .hookSucceeded(let order, let agent):
-            StoryLine(time: time, who: agent.rawValue, what: "has done \(order.hook) for \(order.key.execution)")
+        case .hookStarted(let request, let agent):
+            StoryLine(time: time, who: agent.rawValue, what: "runs \(request.hook) for \(request.key.execution)")
+        case .hookSucceeded(let request, let agent):
+            StoryLine(time: time, who: agent.rawValue, what: "has done \(request.hook) for \(request.key.execution)")
         case .dnsWritten(let changes, let controller):
             StoryLine(time: time, who: controller.rawValue, what: "writes DNS: \(changes.text)")
         case .dnsRefused(let changes, let controller, let detail):
@@ -40,7 +40,7 @@ struct StoryTeller {
             StoryLine(time: time, who: "people", what: notification.storyText, why: notification.advice)
         case .answered(let name, let answer):
             StoryLine(time: time, who: name.rawValue, what: answer.map { "is told: \($0.message)" } ?? "gets no answer")
-        case .written(let application, let region): tellWrite(of: application, in: region, at: time)
+        case .written(let application, let region): describeWrite(of: application, in: region, at: time)
         case .writesLost(let application, let region, let count, let span):
             StoryLine(
                 time: time,
@@ -80,7 +80,7 @@ struct StoryTeller {
     // MARK: Customers
 
     /// Writes are reported when they move to another region, or after a time without any.
-    private mutating func tellWrite(
+    private mutating func describeWrite(
         of application: ApplicationID,
         in region: RegionID,
         at time: Duration

@@ -39,8 +39,8 @@ final class NameServers {
 
     /// The same changes, based on the current records.
     private func rebased(_ changes: [DNSChange]) throws(PortError) -> [DNSChange] {
-        let standing = try primary.read(changes.map(\.expected.key))
-        return zip(changes, standing).map { change, snapshot in
+        let current = try primary.read(changes.map(\.expected.key))
+        return zip(changes, current).map { change, snapshot in
             DNSChange(expected: snapshot, values: change.values, ttl: change.ttl, token: change.token)
         }
     }

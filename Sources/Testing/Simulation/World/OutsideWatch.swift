@@ -6,7 +6,7 @@ final class OutsideWatch {
     static let url = "https://life.example.com/holdfast"
     private unowned let world: World
     private let every: Duration
-    private var lastSign: Instant?
+    private var lastHeartbeat: Instant?
     private var isAlarmed = false
 
     init(every: Duration, world: World) {
@@ -16,8 +16,8 @@ final class OutsideWatch {
 
     func hear(from controller: ControllerID, since begin: Instant) {
         world.happen(.signOfLife(by: controller, since: begin))
-        if lastSign == nil { watch() }
-        lastSign = world.scheduler.now
+        if lastHeartbeat == nil { watch() }
+        lastHeartbeat = world.scheduler.now
         if isAlarmed { world.happen(.alarmOver) }
         isAlarmed = false
     }
@@ -25,8 +25,8 @@ final class OutsideWatch {
     /// Runs from the first heartbeat on.
     private func watch() {
         world.scheduler.after(every) {
-            let silence = self.world.scheduler.now - (self.lastSign ?? .boot)
-            if silence > self.every * Self.patience, !self.isAlarmed {
+            let silence = self.world.scheduler.now - (self.lastHeartbeat ?? .boot)
+            if silence > self.every * Self.allowedMisses, !self.isAlarmed {
                 self.isAlarmed = true
                 self.world.happen(.alarmRaised(silence: silence))
             }
@@ -35,5 +35,5 @@ final class OutsideWatch {
     }
 
     /// The number of heartbeats that may be missed.
-    private static var patience: Int { 3 }
+    private static var allowedMisses: Int { 3 }
 }

@@ -5,7 +5,7 @@ final class Services {
     private var broken: [Place: Int] = [:]
     private var unready: [Place: Int] = [:]
     private var unmeasured: [Place: Int] = [:]
-    private var dark: [RegionID: Int] = [:]
+    private var powerLosses: [RegionID: Int] = [:]
 
     // MARK: Faults
 
@@ -27,19 +27,19 @@ final class Services {
     func startGauge(of application: ApplicationID, in region: RegionID) {
         unmeasured[Place(application: application, region: region)]?.decrease()
     }
-    func losePower(in region: RegionID) { dark[region, default: 0] += 1 }
-    func gainPower(in region: RegionID) { dark[region]?.decrease() }
+    func losePower(in region: RegionID) { powerLosses[region, default: 0] += 1 }
+    func gainPower(in region: RegionID) { powerLosses[region]?.decrease() }
 
     func repairEverything() {
         broken = [:]
         unready = [:]
         unmeasured = [:]
-        dark = [:]
+        powerLosses = [:]
     }
 
     // MARK: The real state
 
-    func hasPower(_ region: RegionID) -> Bool { (dark[region] ?? 0) == 0 }
+    func hasPower(_ region: RegionID) -> Bool { (powerLosses[region] ?? 0) == 0 }
 
     func serves(_ application: ApplicationID, in region: RegionID) -> Bool {
         hasPower(region) && (broken[Place(application: application, region: region)] ?? 0) == 0

@@ -155,7 +155,7 @@ final class StoreServer {
         tellSessions()
     }
 
-    // MARK: The way to the store
+    // MARK: Latency and loss
 
     /// The current one-way latency.
     func delay() -> Duration {

@@ -137,7 +137,7 @@ final class World: @unchecked Sendable {
         }
     }
 
-    // MARK: Life and death
+    // MARK: Lifecycle
 
     func begin() {
         for controller in controllers { controller.boot() }
@@ -164,7 +164,7 @@ final class World: @unchecked Sendable {
     /// The controller that can act now, if there is one.
     var leader: ControllerHost? { store.state.snapshot.leader.flatMap { controller($0) } }
 
-    // MARK: What programs ask of the world
+    // MARK: Services for simulated processes
 
     func nextConnection() -> ConnectionID {
         lastConnection += 1

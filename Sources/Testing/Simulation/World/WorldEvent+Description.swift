@@ -23,9 +23,9 @@ extension WorldEvent: CustomStringConvertible {
         case .published(let opinions, let controller): "\(controller) holds \(opinions.text)"
         case .voted(let vote): "vote of \(vote.controller) for proposal \(vote.proposal) of \(vote.application)"
         case .votesVoid(let application, let controller): "vote of \(controller) for \(application) is void"
-        case .hookStarted(let order, let agent):
-            "\(agent) runs \(order.hook) for \(order.key.execution) \(order.key.step), try \(order.key.attempt)"
-        case .hookSucceeded(let order, let agent): "\(agent) has done \(order.hook) for \(order.key.execution)"
+        case .hookStarted(let request, let agent):
+            "\(agent) runs \(request.hook) for \(request.key.execution) \(request.key.step), try \(request.key.attempt)"
+        case .hookSucceeded(let request, let agent): "\(agent) has done \(request.hook) for \(request.key.execution)"
         case .dnsRead(let controller): "\(controller) reads DNS"
         case .dnsWritten(let changes, let controller): "\(controller) writes DNS \(changes.map(\.text))"
         case .dnsRefused(let changes, let controller, let detail):

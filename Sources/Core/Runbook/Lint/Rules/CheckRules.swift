@@ -50,10 +50,10 @@ struct CheckRule: LintRule {
         }
         guard check.uses.kind?.findsItsRegion != true else { return [] }
         let use = LintUse(check.uses, check.with, at: path, templates: .check)
-        let looksAtRegion = use.texts.contains { text, _ in
+        let probesRegion = use.texts.contains { text, _ in
             (try? Template(text))?.paths.contains { $0 != .application } ?? true
         }
-        guard check.from.contains(.vantage), !looksAtRegion else { return [] }
+        guard check.from.contains(.vantage), !probesRegion else { return [] }
         let message =
             "it checks the same address for every region; use {{region.endpoints.NAME}}"
         return [Finding(.warning, .notRegional, at: path["with"], message)]

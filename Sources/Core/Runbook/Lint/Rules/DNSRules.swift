@@ -228,11 +228,11 @@ struct DNSProviderRule: LintRule {
         let steps = context.runbooks.flatMap { $0.steps(.dnsFailover) }.filter {
             $0.step.action.with.text("record") == group.id.rawValue
         }
-        guard let hasty = steps.first(where: { $0.step.longest < .seconds(240) }) else { return nil }
+        guard let tooShort = steps.first(where: { $0.step.longest < .seconds(240) }) else { return nil }
         return Finding(
             .warning,
             .cannotSteer,
-            at: hasty.path,
+            at: tooShort.path,
             "Route 53 needs minutes to follow the agents; write timeout: 5m"
         )
     }

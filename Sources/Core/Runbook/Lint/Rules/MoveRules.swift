@@ -17,13 +17,14 @@ struct MoveRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
         context.runbooks.flatMap { runbook in
             runbook.scenario.movesRegion
-                ? led(by: runbook) + target(of: runbook, context) + order(of: runbook) + hooks(beside: runbook)
+                ? missingRedirect(in: runbook) + target(of: runbook, context) + order(of: runbook)
+                    + hooks(beside: runbook)
                     + unmoved(by: runbook, context)
                 : misplaced(in: runbook)
         }
     }
 
-    private func led(by runbook: LintRunbook) -> [Finding] {
+    private func missingRedirect(in runbook: LintRunbook) -> [Finding] {
         guard runbook.steps(.dnsFailover).isEmpty, runbook.steps(.hook).isEmpty else { return [] }
         let message = """
             nothing redirects clients to the target; add a dns.failover step or a hook, unless a load balancer \

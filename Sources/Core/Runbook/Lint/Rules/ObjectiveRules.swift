@@ -84,13 +84,14 @@ struct ObjectiveRule: LintRule {
         }
         let slow =
             rto(bound, runbook, plan.objectives) ?? rtoAfterPlannedStop(bound, runbook, plan.objectives)
-            ?? haste(bound, runbook, plan.objectives)
+            ?? shortApprovalTime(bound, runbook, plan.objectives)
         let rest = bound.timeForPeople(by: plan.objectives).map { "; that leaves people \($0.text) of the RTO" } ?? ""
         return [Finding(.note, .failoverBound, at: runbook.path, text(bound) + rest)] + [slow].compactMap { $0 }
     }
 
     /// At night an operator needs time to wake up, read and think.
-    private func haste(_ bound: RecoveryBound, _ runbook: LintRunbook, _ objectives: Objectives) -> Finding? {
+    private func shortApprovalTime(_ bound: RecoveryBound, _ runbook: LintRunbook, _ objectives: Objectives) -> Finding?
+    {
         guard let rto = objectives.rto, let rest = bound.timeForPeople(by: objectives),
             rest < min(.seconds(600), rto / 4)
         else { return nil }
@@ -102,13 +103,13 @@ struct ObjectiveRule: LintRule {
     }
 
     private func text(_ bound: RecoveryBound) -> String {
-        let people = bound.waitsForPeople ? " plus the time that people take" : ""
+        let approvalNote = bound.waitsForPeople ? " plus the time that people take" : ""
         let failover = bound.failover
         let resolvers = bound.cached > .zero ? ", and resolvers use the old address for up to \(bound.cached.text)" : ""
         return """
             if the active region fails and the target is ready, the application moves within \(failover.commit.rounded) \
             (\(failover.commitWhenSilent.rounded) if the agents there are silent\(plannedStop(failover))); the runbook then \
-            takes at most \(bound.runbook.longest.rounded)\(people)\(resolvers)
+            takes at most \(bound.runbook.longest.rounded)\(approvalNote)\(resolvers)
             """
     }
 

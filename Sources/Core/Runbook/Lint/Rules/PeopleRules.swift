@@ -151,10 +151,10 @@ struct PeopleRule: LintRule {
             let message = "write an absolute path, or a URL that begins with https://"
             return [Finding(.error, .badRota, at: path["calendar"], message)]
         }
-        let people = rota.turns.compactMap { finding(of: $0.rawValue, plan, at: path["turns"]) }
-        guard rota.from?.wholeMatch(of: /\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?)?/) == nil else { return people }
+        let unreachable = rota.turns.compactMap { finding(of: $0.rawValue, plan, at: path["turns"]) }
+        guard rota.from?.wholeMatch(of: /\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?)?/) == nil else { return unreachable }
         let message = "write when the first turn began, such as from: 2026-12-21T09:00"
-        return people + [Finding(.error, .badRota, at: path["from"], message)]
+        return unreachable + [Finding(.error, .badRota, at: path["from"], message)]
     }
 
     /// Contacts whom a calendar's events cannot tell apart.

@@ -105,7 +105,7 @@ extension LintRunbook {
 /// under the same lease.
 struct FenceRule: LintRule {
     func findings(in context: LintContext) -> [Finding] {
-        context.runbooks.flatMap { unfenced(in: $0) + misplaced(in: $0) + hasty(in: $0) }
+        context.runbooks.flatMap { unfenced(in: $0) + misplaced(in: $0) + missingWALWait(in: $0) }
             + loss(byPlannedMovesIn: context)
     }
 
@@ -146,7 +146,7 @@ struct FenceRule: LintRule {
 
     /// A fenced server reports its WAL end position and keeps streaming. If the fence step is allowed to fail, there
     /// may be no position.
-    private func hasty(in runbook: LintRunbook) -> [Finding] {
+    private func missingWALWait(in runbook: LintRunbook) -> [Finding] {
         let fences = runbook.steps(.fence).map(\.step).filter { $0.onFailure != .continue }.map(\.id)
         return runbook.steps(.promote).compactMap { step, path in
             let upstream = runbook.graph.upstream(of: step.id)
