@@ -1,13 +1,14 @@
 import Domain
 import Ports
 
-// Rule S3: a call that nothing outside would refuse if it came late is made only shortly after leadership was
-// confirmed.
+// Rule S3: an unfenced call, which no external system would reject if it arrived late, is made only shortly after
+// leadership was confirmed.
 extension Controller {
-    /// Calls an API that has no condition while this process certainly leads, or has led less than `effect_window` ago.
+    /// Calls an unconditional API while this process is certainly the leader, or was less than `effect_window` ago.
     ///
-    /// The store is asked first unless it confirmed the leadership within the first half of the window, so that at least half
-    /// of it is left for the call; when it is over the call is cancelled, and its outcome is unknown.
+    /// Leadership is first renewed in the store unless it was confirmed within the first half of the window, so that at
+    /// least half of the window is left for the call. When the window closes the call is cancelled, and its outcome is
+    /// unknown.
     func whileLeading<Answer: Sendable>(
         _ call: @escaping @Sendable () async -> Result<Answer, PortError>
     ) async -> Result<Answer, PortError> {
@@ -27,12 +28,12 @@ extension Controller {
         }
     }
 
-    /// When leadership was confirmed, not longer than half a window ago; `nil` if it cannot be.
+    /// When leadership was last confirmed, at most half an effect window ago; `nil` if it cannot be confirmed.
     private func confirmedInstant() async -> Instant? {
         let now = ports.time.now.instant
         guard let process, let led = term else { return nil }
         if let confirmedAt, confirmedAt + settings.effectWindow / 2 >= now { return confirmedAt }
-        // A replaced process ends by its own campaign.
+        // A superseded process is terminated by its campaign loop.
         try? await renew(led, process)
         guard term == led, let confirmedAt, confirmedAt >= now else { return nil }
         return confirmedAt

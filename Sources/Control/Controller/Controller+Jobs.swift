@@ -3,12 +3,12 @@ import Domain
 import Ports
 import Runbook
 
-/// Something that takes time. It runs on the controller's actor, beside other jobs.
+/// A long-running operation. It runs on the controller's actor, concurrently with other jobs.
 struct Job: Sendable {
     let run: @Sendable (isolated Controller) async -> Void
 }
 
-// Carrying out effects. What takes time becomes a job, which ends by telling the machine how it went.
+// Effect execution. A slow effect becomes a job, which reports its result to the state machine.
 extension Controller {
     func dispatch(_ effect: ControllerMachine.Effect) {
         switch effect {
@@ -54,7 +54,7 @@ extension Controller {
         }
     }
 
-    /// By the plan as it is when the step is ordered; a job may begin after the next one was applied.
+    /// Resolved against the plan at the time the step is requested; the job may start after a newer plan was applied.
     private func part(of order: StepRequest) -> NamedInPlan {
         NamedInPlan(order, of: machine?.cluster.applications[order.application]?.plan)
     }
@@ -62,7 +62,7 @@ extension Controller {
     private func adopt(_ adoption: DNSAdoption, by name: OperatorName, for number: RequestNumber) async {
         let work = await dnsWork(adoption.task)
         let failure = await work.adopt(override: adoption.override)
-        // The answer tells of them.
+        // The response lists the neighbouring records.
         if failure == nil { await lookBeside(adoption.task, work) }
         handle(.dnsAdopted(number, by: name, adoption, failure: failure))
     }
@@ -74,7 +74,7 @@ extension Controller {
         if case .ahead = reading { await lookBeside(task, work) }
     }
 
-    /// Reads the key's file. Like all files of others it is read beside the actor, which has agents to answer.
+    /// Reads the key file. Like all external files it is read off the actor, which must stay responsive to agents.
     private nonisolated func dnsWork(_ task: DNSTask) async -> DNSWork { DNSWork(ports.dns, task) }
 
     private func lookBeside(_ task: DNSTask, _ work: DNSWork) async {
@@ -115,7 +115,7 @@ extension Controller {
         }
     }
 
-    /// A call that nothing outside would refuse if it came late is made only within the effect window (rule S3).
+    /// An unfenced call is made only within the effect window (rule S3).
     func perform(_ order: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
         let work = StepWork(ports: ports, part: part)
         guard let entry = order.action.uses.kind?.entry, entry.actsOutside, !entry.isFenced else {
@@ -138,7 +138,7 @@ extension Controller {
         return result.deliveryFailure
     }
 
-    /// From a copy and beside the actor: a page may be about hundreds of applications.
+    /// Computed on a copy, off the actor: a page may cover hundreds of applications.
     private static func briefed(_ pending: PendingNotification, by machine: ControllerMachine) async -> Notification {
         machine.briefed(pending)
     }
@@ -167,7 +167,7 @@ extension Controller {
         }
     }
 
-    /// The machine orders it again until the board shows it.
+    /// The state machine re-emits this effect until the snapshot reflects it.
     private func recordOldGrantsEnded(before version: ControllerSetVersion) async {
         guard let process else { return }
         do throws(PortError) {

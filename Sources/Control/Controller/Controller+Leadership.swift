@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Ports
 
-// The board, what other leaders have written, and leadership: how it is won, kept and given up.
+// Follows the snapshot and the journal, and acquires, renews and resigns leadership.
 extension Controller {
     func watchBoard() async throws {
         for await snapshot in ports.store.boards() {
@@ -15,17 +15,19 @@ extension Controller {
         }
     }
 
-    /// Beside the boards: a read may take seconds, and a vote must not wait for it.
+    /// Runs separately from snapshot handling: a read may take seconds, and must not delay a vote.
     func followJournal() async throws {
         for await _ in news.stream { _ = try await hasCaughtUp() }
     }
 
-    /// Whether a board permits this controller's leadership: a board from before the election does not count.
+    /// Whether a snapshot is consistent with this controller's leadership. A snapshot from before the election is
+    /// ignored.
     private func isLed(_ snapshot: CoordinationSnapshot, since term: Term) -> Bool {
         snapshot.term < term || (snapshot.term == term && snapshot.leader == settings.id)
     }
 
-    /// Takes in what other leaders have written. Returns whether nothing is missing: a read that failed is not an end.
+    /// Applies the records that other leaders wrote. Returns whether it has caught up: a failed read is not the end of
+    /// the journal.
     ///
     /// - Throws: ``PortError`` `.damaged` when the journal itself cannot be trusted.
     private func hasCaughtUp() async throws(PortError) -> Bool {
@@ -49,7 +51,7 @@ extension Controller {
         return false
     }
 
-    /// `nil` for a read that may go well the next time.
+    /// `nil` for a transient read failure.
     private func unlessUnreadable<Answer>(
         _ read: () async throws(PortError) -> Answer
     ) async throws(PortError) -> Answer? {
@@ -61,9 +63,9 @@ extension Controller {
         }
     }
 
-    // MARK: Winning and keeping it
+    // MARK: Acquiring and renewing leadership
 
-    /// Wins the leadership, and keeps it: a store takes it from a leader that does not renew it.
+    /// Acquires leadership and keeps renewing it: the store revokes it from a leader that stops renewing.
     ///
     /// - Throws: ``PortError`` `.conditionFailed` when a newer process of this controller has registered
     ///   (safety contract, 3.1 rule 6): another one, or an earlier registration of this one whose answer was lost. Grants and
@@ -95,7 +97,7 @@ extension Controller {
         }
     }
 
-    /// Leads with the whole journal, or not at all.
+    /// Takes up leadership only after reading the whole journal.
     private func lead(in won: Term, _ process: ControllerProcess) async throws(PortError) {
         guard try await hasCaughtUp(), term == nil, !isRefolding, !isStopping else {
             try? await ports.store.resign(process, term: won)
@@ -108,7 +110,7 @@ extension Controller {
         handle(.electionWon(won))
     }
 
-    /// Tells the store that this process still leads. Without an answer nothing is known, and nothing changes.
+    /// Renews leadership in the store. Without a response the outcome is unknown, and nothing changes.
     ///
     /// - Throws: ``PortError`` `.conditionFailed` when this process is not its controller's newest.
     func renew(_ led: Term, _ process: ControllerProcess) async throws(PortError) {
@@ -137,10 +139,10 @@ extension Controller {
 
     private static var campaignInterval: Duration { .milliseconds(500) }
 
-    // MARK: The end of leadership
+    // MARK: Stepping down
 
-    /// Gives the leadership up in the store first, so that a commit of unknown outcome cannot land later under a term that
-    /// is still good; then goes back to what the journal has.
+    /// Resigns in the store first, so that a commit with an unknown outcome cannot land later under a still valid term;
+    /// then rebuilds the state from the journal.
     func stepDown(after failure: PortError) async {
         guard let process, let old = term else { return }
         logger.error("leadership ends", metadata: ["reason": "\(failure)"])
@@ -159,7 +161,8 @@ extension Controller {
         while !Task.isCancelled, damage == nil {
             let hasResigned = await hasResigned(process, old)
             tries += 1
-            // A store that takes no writes can often be read: people must not be shown what was decided, but never stored.
+            // A store that rejects writes is often still readable, and operators must not see decisions that were never
+            // committed.
             if hasResigned || !showsStored && tries > Self.triesBeforeReading, let cluster = await foldAgain() {
                 showsStored = true
                 handle(.leadershipLost(cluster))
@@ -172,7 +175,7 @@ extension Controller {
         }
     }
 
-    /// Reading a long journal takes time, in which no other controller can lead.
+    /// Replaying a long journal is slow, and no other controller can lead meanwhile.
     private static var triesBeforeReading: Int { 3 }
 
     private func hasResigned(_ process: ControllerProcess, _ old: Term) async -> Bool {
@@ -184,7 +187,7 @@ extension Controller {
         }
     }
 
-    /// `nil` for now, or for good when there is damage.
+    /// `nil` on a transient failure, or permanently if the journal is damaged.
     private func foldAgain() async -> ClusterState? {
         do throws(PortError) {
             return try await foldJournal()
@@ -215,11 +218,11 @@ extension Controller {
     static var recordsAtOnce: Int { 1000 }
 }
 
-// The dead-man's switch: signs of life to an outside service, which raises the alarm when they stop
-// (safety contract, 3.5).
+// The dead-man's switch: heartbeats to an external service, which raises the alarm when they stop (safety contract,
+// 3.5).
 extension Controller {
-    /// Requests the configured URL while this process leads and the store confirms that; a failed commit ends the leadership.
-    /// If anything else stops, this stops too: that is its purpose.
+    /// Requests the configured URL while this process leads and the store confirms that; a failed commit ends the
+    /// leadership. By design, the heartbeats stop when anything else does.
     func showSignsOfLife(to deadMan: DeadMan) async throws {
         let web = ports.web
         let request = WebRequest(url: deadMan.url, timeout: Self.longestAnswer)

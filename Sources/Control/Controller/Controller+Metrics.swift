@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Ports
 
-/// What this process has counted since it started.
+/// Counters since process start.
 struct Tally: Sendable {
     var elections = 0
     var commits = Histogram(bounds: [5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000].map { .milliseconds($0) })
@@ -13,7 +13,7 @@ extension Controller: MetricsSource {
     package var hasStarted: Bool { machine != nil }
     package var leadsForCertain: Bool { machine?.leadsForCertain ?? false }
 
-    /// From a copy and beside the actor, which has agents to answer.
+    /// Computed on a copy, off the actor, which must stay responsive to agents.
     package nonisolated func metrics() async -> Metrics {
         let machine = await machine
         let tally = await tally
@@ -28,7 +28,7 @@ extension Controller: MetricsSource {
             "How long the store took for records of this process.",
             tally.commits
         )
-        // A series that begins with its first failure would show no increase.
+        // Initialise the counters: a series that first appears with a failure would show no increase.
         let plans = machine?.cluster.applications.values.map(\.plan.communications) ?? []
         for channel in Set(plans.flatMap(\.channels).map(\.id) + tally.failedMessages.keys).sorted() {
             let count = tally.failedMessages[channel, default: 0]

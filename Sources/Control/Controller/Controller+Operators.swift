@@ -4,9 +4,9 @@ import OperatorAPI
 import Ports
 import Runbook
 
-// What people ask and order. The machine answers, unless the store, files or a channel are needed.
+// Operator queries and commands. The state machine answers them, unless they need the store, files or a channel.
 extension Controller {
-    /// One after the other, and beside what agents say: a request may ask for files, or for much of the journal.
+    /// Handles requests serially, apart from agent messages: a request may read files or much of the journal.
     func answerRequests() async {
         for await request in asked.items { await handle(request) }
     }
@@ -69,7 +69,7 @@ extension Controller {
         }
     }
 
-    /// Asks a copy of the machine, beside the actor: some questions look at every agent, or at every application.
+    /// Queries a copy of the state machine, off the actor: some queries visit every agent or every application.
     private static func effects(
         of question: ControllerMachine.Event,
         in machine: ControllerMachine,
@@ -80,7 +80,7 @@ extension Controller {
         return outcome.immediate + outcome.afterCommit
     }
 
-    /// Tries what the plan names, files too: beside the actor, which has agents to answer.
+    /// Validates the plan and the files it references, off the actor, which must stay responsive to agents.
     private nonisolated func judge(
         _ reading: PlanReading,
         replacing present: Plan?,
@@ -114,7 +114,7 @@ extension Controller {
         }
     }
 
-    /// The state has the text of the newest version only, and knows where the journal has the others.
+    /// The state holds only the newest version's text, and the journal positions of the others.
     private func showPlan(of application: ApplicationID, _ version: PlanVersion, for number: RequestNumber) async {
         let lack =
             "the plan of \(application) has no version \(version): holdfast plan history \(application) lists them"
@@ -153,7 +153,7 @@ extension Controller {
         var answer = answer
         machine?.cluster.pointOutUnknownName(among: request.names, in: &answer)
         switch answer.body {
-        // Of thousands of agents or hundreds of applications it is long work, in which others would wait for their answers.
+        // Encoding thousands of agents or hundreds of applications is slow, and would delay other responses.
         case .agents where machine != nil, .status where machine != nil:
             begin { [answer] in await $0.write(answer, to: request.id) }
         case _: ports.gateway.answer(request.id, with: OperatorJSON.body(of: answer))
@@ -164,9 +164,9 @@ extension Controller {
         ports.gateway.answer(request, with: OperatorJSON.body(of: answer))
     }
 
-    // MARK: Tests of channels
+    // MARK: Channel tests
 
-    /// Any controller can do it: each may have to tell people one day.
+    /// Runs on any controller, since each may have to send notifications one day.
     private func test(_ id: ChannelID, of application: ApplicationID?, by name: OperatorName, for number: RequestNumber)
     {
         let plans = (machine?.cluster.applications.values.map(\.plan) ?? []).filter {
@@ -182,7 +182,7 @@ extension Controller {
             let message = "\(id) is another channel in each plan; say which with --application"
             return reply(OperatorAnswer(.usage, message), to: number)
         }
-        // An own service for customers is only asked whether it would take a message.
+        // A dedicated customer-facing service is only checked for whether it would accept a message.
         let isMail = channel.uses.kind?.isPublic != true
         guard !isMail || !plans.contains(where: { $0.communications.isForCustomers(channel) }) else {
             return reply(OperatorAnswer(.refused, "customers read \(id), so no test is sent there"), to: number)
@@ -190,7 +190,7 @@ extension Controller {
         begin { await $0.test(channel, by: name, for: number) }
     }
 
-    /// Sends a page, and its end after a while: time enough for a telephone to ring.
+    /// Sends a test page, and resolves it after enough time for a phone to ring.
     private func test(_ channel: Channel, by name: OperatorName, for number: RequestNumber) async {
         let began = ports.time.now
         var notification = Notification(
@@ -234,7 +234,7 @@ extension Controller {
     private static let testLength = Duration.seconds(60)
 }
 
-// People who open the link in a page.
+// Handles the acknowledgement links in pages.
 extension Controller: LinkHandler {
     package func linkedIncident(_ id: IncidentID, on channel: ChannelID) -> LinkedIncident? {
         machine?.linkedIncident(id, on: channel, at: ports.time.now.wall)
@@ -245,7 +245,7 @@ extension Controller: LinkHandler {
         return machine?.briefingBehindLink(to: id, on: channel) ?? []
     }
 
-    /// By which people acknowledge a page; `nil` for other messages, and where there are no links.
+    /// The link that acknowledges a page; `nil` for other messages, or if links are not configured.
     func link(in message: PendingNotification) -> String? {
         guard message.notification.severity == .page, let id = message.notification.incident,
             let incident = machine?.cluster.incidents[id]
@@ -274,12 +274,12 @@ extension OperatorAnswer {
     }
 }
 
-/// Which operator waits for which answer.
+/// Tracks the operator requests that await a response.
 struct PendingRequests {
-    /// A request that has no answer yet.
+    /// A request that awaits its response.
     struct Entry {
         let id: OperatorRequest.ID
-        /// What its command names, for a refusal.
+        /// The names in its command, for error messages.
         var names: [CommandName] = []
     }
 
@@ -289,7 +289,7 @@ struct PendingRequests {
     mutating func enter(_ id: OperatorRequest.ID) -> RequestNumber {
         last = last.next
         open[last] = Entry(id: id)
-        // An operator who left without an answer is forgotten in the end.
+        // Eventually evicts requests whose operator disconnected before the response.
         if last.rawValue > Self.mostOpen { open[RequestNumber(last.rawValue - Self.mostOpen)] = nil }
         return last
     }

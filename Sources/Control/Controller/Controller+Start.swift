@@ -3,8 +3,9 @@ import Domain
 import OperatorAPI
 import Ports
 
-// The registration (safety contract, 3.1 rule 6), and the time before it. Without the store a controller knows nothing and
-// grants nothing; but it runs, reports what it waits for, and continues when the store answers.
+// Registration (safety contract, 3.1 rule 6) and the start-up phase before it. Without the store a controller has no
+// state and grants nothing, but it keeps running, reports what it is waiting for, and continues when the store
+// responds.
 extension Controller {
     func register() async throws {
         let registration = try await untilItAnswers { () async throws(PortError) in
@@ -35,8 +36,8 @@ extension Controller {
         }
     }
 
-    /// Asks until there is an answer. A registration whose answer is lost has taken a process number: the next one takes another,
-    /// and is the newer process.
+    /// Retries until the store responds. A registration whose response is lost has consumed a process number; the retry
+    /// takes another and counts as the newer process.
     private func untilItAnswers<Answer: Sendable>(
         _ ask: () async throws(PortError) -> Answer
     ) async throws -> Answer {
@@ -59,16 +60,16 @@ extension Controller {
         }
     }
 
-    /// A store that has just lost its quorum is not helped by haste.
+    /// Rapid retries do not help a store that has just lost its quorum.
     private static var startPause: Duration { .milliseconds(500) }
 
-    // MARK: Who comes meanwhile
+    // MARK: Connections during start-up
 
     func hearEarly(_ event: GatewayEvent) {
         switch event {
         case .connected(_, .agent(let region, let id)): start.note(id, of: region)
         case .disconnected(_, .agent(_, let id), _): start.forget(id)
-        // It is said again.
+        // A certificate fault is reported again later.
         case .connected, .disconnected, .certificateShown: break
         case .received(let received):
             if case .hello(let hello) = received.message { start.note(hello, of: received.agent) }
@@ -96,7 +97,7 @@ extension Controller {
 }
 
 extension StatusView {
-    /// Nothing is known but that the controller is there.
+    /// A minimal status that only shows that the controller is up.
     fileprivate static func beforeTheStart(
         of controller: ControllerID,
         obstacle: UndecidedView?,
@@ -118,7 +119,7 @@ extension StatusView {
 }
 
 extension AgentStateView {
-    /// Only what it has said of itself: no report is read yet.
+    /// Built from the agent's hello alone: no report has been processed yet.
     fileprivate init(_ arrival: StartState.Arrival) {
         self.init(
             agent: arrival.agent,
@@ -142,11 +143,11 @@ struct StartState {
     struct Arrival {
         var agent: AgentID
         var region: RegionID
-        /// Its first message; its reports come again.
+        /// Its first message. Reports are not kept, since new ones will follow.
         var hello: AgentHello?
     }
 
-    /// Why it is not done yet; `nil` while nothing is wrong.
+    /// What blocks start-up; `nil` while nothing is wrong.
     private(set) var obstacle: UndecidedView?
     private var arrivals: [AgentID: Arrival] = [:]
 
@@ -162,7 +163,7 @@ struct StartState {
 
     mutating func forget(_ agent: AgentID) { arrivals[agent] = nil }
 
-    /// By name.
+    /// Sorted by name.
     var connected: [Arrival] { arrivals.values.sorted { $0.agent < $1.agent } }
 
     mutating func takeArrivals() -> [Arrival] {

@@ -2,11 +2,12 @@ import Decision
 import Domain
 import Ports
 
-// A planned stop (safety contract, 3.1 "Availability of leases"). First another controller leads. Then the process
-// waits, within a limit, until guardians no longer need its grants. Then its last grants are stored and given, and the
-// process may end.
+// Graceful shutdown (safety contract, 3.1 "Availability of leases"). The process first hands leadership to another
+// controller, then waits a bounded time until lease holders no longer need its grants. Finally it stores and issues its
+// last grants, and may exit.
 extension Controller {
-    /// Stops without closing any fence, while ``run()`` continues; afterwards that is to be cancelled. The time is bounded.
+    /// Shuts down in bounded time without closing any fence. ``run()`` must keep running meanwhile, and be cancelled
+    /// afterwards.
     package func leave() async {
         guard machine != nil, !isStopping else { return }
         isStopping = true
@@ -17,7 +18,8 @@ extension Controller {
         await wait(atMost: Self.longestHandOver) { $0.isHandedOver }
     }
 
-    /// Without a store the others cannot be told; still, nothing is committed under this term any more.
+    /// If the store is unreachable the other controllers cannot be notified, but nothing more is committed under this
+    /// term.
     private func giveUpLeadership() async {
         guard term != nil else { return }
         let (time, end) = (ports.time, ports.time.now.instant + Self.longestResignation)
@@ -38,9 +40,9 @@ extension Controller {
 
     private static var longestResignation: Duration { .seconds(5) }
     private static var look: Duration { .milliseconds(50) }
-    /// Another controller that was restarted just before is granted by again well within. Half of the unit's `TimeoutStopSec`.
+    /// Ample time for a controller that was just restarted to grant leases again. Half of the unit's `TimeoutStopSec`.
     private static var longestDrain: Duration { .seconds(60) }
-    /// A store that answers at all, and one more report of everybody.
+    /// Enough for a slow store to respond, and for one more report from every agent.
     private static var longestHandOver: Duration { .seconds(5) }
 
     // MARK: The store
@@ -59,7 +61,7 @@ extension Controller {
         }
     }
 
-    /// The machine orders it again until it is done.
+    /// The state machine re-emits this effect until it succeeds.
     func forget(_ handOver: HandOver, of owner: ControllerID) async {
         guard let process else { return }
         do throws(PortError) {

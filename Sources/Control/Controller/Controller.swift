@@ -5,8 +5,8 @@ import OperatorAPI
 import Ports
 import Runbook
 
-/// One controller process: feeds its machine with what happens outside, commits what it decides, and carries out what it
-/// orders. It decides nothing.
+/// One controller process. It feeds external events to its state machine, commits the resulting records and executes
+/// the effects. It makes no decisions itself.
 package actor Controller {
     package let settings: ControllerSettings
     let ports: ControllerPorts
@@ -15,28 +15,29 @@ package actor Controller {
     var process: ControllerProcess?
     /// The term under which decisions are committed; `nil` if this controller does not lead.
     var term: Term?
-    /// The moment before the store was last asked something that only the leader gets done, and did it.
+    /// The instant just before the last successful leader-only request to the store.
     var confirmedAt: Instant?
-    /// The last reported upkeep of the store under this term.
+    /// The store's maintenance status, as last reported under this term.
     var toldUpkeep: StoreUpkeep?
-    /// Counts the times that undecided decisions were forgotten: a commit of an earlier time is void.
+    /// Incremented whenever uncommitted decisions are discarded; a commit from an earlier generation is void.
     var foldings = 0
     var isRefolding = false
-    /// The journal cannot be trusted. This was found in a place that cannot throw: the process ends.
+    /// Journal corruption that was detected where no error can be thrown. It terminates the process.
     var damage: PortError?
-    /// It is stopping by plan, and no longer leads.
+    /// Whether it is shutting down gracefully, and no longer leads.
     var isStopping = false
     private var isReady = false
-    /// Records were missing among those that were followed.
+    /// Whether there was a gap in the followed records.
     var isJournalMissed = false
     var requests = PendingRequests()
     var tally = Tally()
-    /// Until the cluster state is known there is no machine: the agents that have connected, and the obstacle to the start.
+    /// Stands in for the state machine until the cluster state is known: the connected agents, and what blocks
+    /// start-up.
     var start = StartState()
-    /// What is decided and not stored yet, in order, and a sign for each.
+    /// Uncommitted decisions in order, with a wake-up signal for each.
     private var decided: [Commit] = []
     private let decisions = WorkQueue<Void>()
-    /// Boards that may show new records.
+    /// Signals snapshots that may indicate new records.
     let news = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     let jobs = WorkQueue<Job>()
     let publications = WorkQueue<Publication>()
@@ -58,8 +59,8 @@ package actor Controller {
 
     /// Runs until it is cancelled.
     ///
-    /// - Throws: ``PortError`` with code `damaged` when the journal cannot be trusted, or any error at the start that waiting does
-    ///   not cure.
+    /// - Throws: ``PortError`` with code `damaged` when the journal cannot be trusted, or any start-up error that
+    ///   retrying cannot fix.
     package func run() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { await self.hearAgents() }
@@ -88,7 +89,7 @@ package actor Controller {
 
     // MARK: Feeding the machine
 
-    /// The one way into the machine.
+    /// The only entry point into the state machine.
     func handle(_ event: ControllerMachine.Event) {
         let now = ports.time.now
         guard let outcome = machine?.handle(event, at: now) else { return }
@@ -148,8 +149,9 @@ package actor Controller {
 
     // MARK: Commits
 
-    /// In order, each decision in one transaction, with those that were made while the store was busy: many applications may fail at
-    /// once. If a commit fails, later decisions and the leadership are dropped: the state is read again from the journal.
+    /// Commits decisions in order, each atomically, batching those made while the store was busy: many applications may
+    /// fail at once. If a commit fails, later decisions and leadership are dropped, and the state is rebuilt from the
+    /// journal.
     private func commitInOrder() async throws {
         for await _ in decisions.items {
             guard let failure = await store(takeDecided()) else { continue }
@@ -161,14 +163,15 @@ package actor Controller {
     private func store(_ commits: [Commit]) async -> PortError? {
         let failure = await write(commits)
         guard failure?.code == .rejected || failure?.code == .conditionFailed, commits.count > 1 else { return failure }
-        // Nothing was done. Together they may be more than the store takes, or only one of them is not possible any more.
+        // Nothing was written. The batch may exceed the store's limits, or only one decision may be stale, so commit
+        // them one by one.
         for commit in commits where commit.folding == foldings {
             if let failure = await write([commit]) { return failure }
         }
         return nil
     }
 
-    /// Those that go into one transaction.
+    /// The next batch of decisions for one transaction.
     private func takeDecided() -> [Commit] {
         decided.removeAll { $0.folding != foldings }
         var records = 0
@@ -181,7 +184,7 @@ package actor Controller {
         return Array(taken)
     }
 
-    /// With one decision go others of so many records at the most: stores have limits for a transaction.
+    /// The maximum number of records batched with a decision: stores limit the size of a transaction.
     private static var mostRecordsAdded: Int { 100 }
 
     private func write(_ commits: [Commit]) async -> PortError? {
@@ -202,10 +205,10 @@ package actor Controller {
         return nil
     }
 
-    // MARK: Orders
+    // MARK: Effects
 
-    /// A follower changes nothing outside, but it answers operators. An answer that a former leader has prepared does not count: its
-    /// records were never written.
+    /// A follower has no external effects, but it responds to operators. A response prepared by a former leader is
+    /// void, because its records were never written.
     private func dispatchUncommitted(_ effect: ControllerMachine.Effect) {
         if case .answer(let number, let answer) = effect {
             reply(answer.outcome == .done ? Self.notWritten : answer, to: number)
@@ -230,7 +233,7 @@ package actor Controller {
     }
 }
 
-/// The outside of a controller.
+/// A controller's external dependencies.
 package struct ControllerPorts: Sendable {
     package var time: any TimeSource
     package var store: any CoordinationStore
@@ -242,11 +245,11 @@ package struct ControllerPorts: Sendable {
     /// The store, if it can be backed up.
     package var backups: (any BackupSource)?
     package var supervisor: any ServiceManager
-    /// Who is on call; `nil` where no plan has a rota.
+    /// Who is on call; `nil` if no plan has a rota.
     package var rotas: (any RotaReader)?
-    /// Makes the links in pages; `nil` where they have none.
+    /// Makes the links in pages; `nil` if links are not configured.
     package var links: (any LinkMaker)?
-    /// `nil` where no token is good.
+    /// `nil` if no token is accepted.
     package var digest: TokenDigest?
 
     package init(

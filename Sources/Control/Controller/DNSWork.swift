@@ -32,9 +32,9 @@ struct DNSWork: Sendable {
         return (decision.outcome(given: snapshots), snapshots)
     }
 
-    // MARK: Watching
+    // MARK: Drift detection
 
-    /// How the primary's records stand against what is wanted.
+    /// Compares the primary's records with the desired state.
     func sight() async -> DNSObservation {
         do throws(PortError) {
             if let steering { return try await sight(by: steering) }
@@ -50,7 +50,7 @@ struct DNSWork: Sendable {
         }
     }
 
-    /// Where customers go is known also while the service takes no requests: steered records are there for that time.
+    /// Customer routing is observable even while the provider's API is down, which is what steered records are for.
     private func sight(by steering: any DNSSteering) async throws(PortError) -> DNSObservation {
         do throws(PortError) {
             let defects = try await steering.defects()
@@ -62,7 +62,7 @@ struct DNSWork: Sendable {
             ?? .asWanted
     }
 
-    /// Writes what is wanted, and looks again.
+    /// Writes the desired records, and reads them back.
     func repair() async -> DNSObservation {
         do throws(PortError) {
             if case .write(let changes) = try await decide(.repair).0 { try await provider.get().replace(changes) }
@@ -84,14 +84,14 @@ struct DNSWork: Sendable {
         }
     }
 
-    /// What else leads customers somewhere at the names of the group; `nil` where the primary does not tell.
+    /// Unmanaged records that also route clients at the group's names; `nil` if the primary does not report them.
     func neighbours() async -> [DNSNeighbour]? { try? await provider.get().neighbours(of: wanted.map(\.key)) }
 
-    // MARK: Changing
+    // MARK: Changes
 
-    /// Writes what is wanted, unless it stands already.
+    /// Writes the desired records, unless they are already in place.
     ///
-    /// - Returns: why it may not be written; empty when it stands.
+    /// - Returns: why the write is not allowed; empty once the records are in place.
     func change() async throws(PortError) -> [DNSRefusal] {
         guard steering == nil else { return [] }
         switch try await decide(.change).0 {
@@ -103,14 +103,14 @@ struct DNSWork: Sendable {
         }
     }
 
-    /// Whether all records at the primary are as wanted.
+    /// Whether all records at the primary match the desired state.
     func isDone() async throws(PortError) -> Bool {
-        // Steered records are never changed, and another try waits as long as they need.
+        // Steered records are never rewritten; a retry waits for as long as they take to switch.
         guard steering == nil else { return false }
         return try await decide(.change).0 == .alreadyDone
     }
 
-    /// How far the wanted values have come at the authoritative servers.
+    /// How far the desired values have propagated to the authoritative servers.
     func propagation() async throws(PortError) -> DNSPropagation {
         let provider = try provider.get()
         var propagation = DNSPropagation()
@@ -139,7 +139,7 @@ struct DNSWork: Sendable {
     /// Takes the group under management.
     ///
     /// - Parameters:
-    ///   - override: the fingerprint of what a person saw and allows to be replaced.
+    ///   - override: the fingerprint of the records that an operator reviewed and agreed to replace.
     ///   - isSecondTry: whether the records have changed while they were adopted.
     /// - Returns: why it was not adopted; `nil` when it was.
     func adopt(override: String?, isSecondTry: Bool = false) async -> String? {
@@ -160,7 +160,7 @@ struct DNSWork: Sendable {
                     "\(reasons); to take over exactly the present records: --override \(DNSFingerprint(of: snapshots))"
             }
         } catch {
-            // A leader before may just have done it, for the same person.
+            // A previous leader may have just adopted it for the same operator.
             guard error.code == .conditionFailed, !isSecondTry else { return error.message }
             return await adopt(override: override, isSecondTry: true)
         }
@@ -178,8 +178,9 @@ extension DNSChange {
     }
 }
 
-/// The answers of the authoritative servers after a change. It is done when every server that can be reached answers the
-/// new values (safety contract, 3.4). A silent server, perhaps lost with its region, gives the old values to no client.
+/// The answers of the authoritative servers after a change. It is done when every server that can be reached answers
+/// the new values (safety contract, 3.4). An unresponsive server, perhaps lost with its region, serves no stale values
+/// either.
 struct DNSPropagation: Hashable, Sendable {
     /// Servers that answer something else, or refuse, and records without any answer, one line each.
     private(set) var laggards: [String] = []
@@ -195,8 +196,8 @@ struct DNSPropagation: Hashable, Sendable {
         return (said + silent).joined(separator: "; ")
     }
 
-    /// Notes the answers of every server for one record. A record without any answer is not done, even if the others are: the
-    /// last server may have died between the two questions.
+    /// Records the answers of every server for one record. A record without any answer is not done, even if the others
+    /// are: the last server may have died between the two queries.
     mutating func note(_ answers: [DNSServerAnswer], for record: DNSRecordKey, wanted: [String]) {
         let known = arrived + laggards.count
         for answer in answers { note(answer, wanted: wanted) }

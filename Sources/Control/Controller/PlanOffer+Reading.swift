@@ -4,10 +4,10 @@ import Ports
 import Runbook
 
 extension PlanOffer {
-    /// The parser's result for an operator's text, checked against the state of the cluster, and against this controller's access to the
-    /// DNS records and channels. A plan with errors is not used, and only its errors are reported.
+    /// Parses an operator's plan, and validates it against the cluster state and this controller's access to the DNS
+    /// records and channels. A plan with errors is not used, and only its errors are reported.
     ///
-    /// What is passed as `rota` says why this controller cannot tell who is on call.
+    /// `rota` gives the reason why this controller cannot determine who is on call.
     init(
         _ reading: PlanReading,
         replacing present: Plan? = nil,
@@ -50,8 +50,8 @@ extension FindingCode {
 }
 
 extension RotaReader {
-    /// Why this controller could not tell whose turn it is. A calendar on the web is not asked: a plan that is needed now does not wait
-    /// for it.
+    /// Why this controller could not determine who is on call. Remote calendars are not fetched, so that they cannot
+    /// delay an urgent plan change.
     func obstacle(in plan: Plan, at time: Timestamp) async -> String? {
         guard let rota = plan.communications.onCall, rota.calendar?.hasPrefix("/") != false else { return nil }
         do throws(PortError) {
@@ -66,7 +66,7 @@ extension RotaReader {
 }
 
 extension DNSProviderFactory {
-    /// This is not an error: in an emergency, a key that one controller lacks must not prevent a change of the plan.
+    /// This is not an error: in an emergency, a key that one controller lacks must not prevent a plan change.
     fileprivate func findings(in plan: Plan) -> [Finding] {
         plan.dns.compactMap { group in
             do throws(PortError) {

@@ -3,7 +3,7 @@ import Domain
 import Ports
 import Runbook
 
-/// Carries out the steps that neither agents nor the machine itself carry out.
+/// Executes the steps that neither agents nor the state machine execute.
 struct StepWork: Sendable {
     let ports: ControllerPorts
     let part: NamedInPlan
@@ -48,7 +48,7 @@ struct StepWork: Sendable {
         }
     }
 
-    /// The change is done when every authoritative server that can be reached answers it.
+    /// The change is complete when every reachable authoritative server serves it.
     private func awaitPropagation(
         _ work: DNSWork,
         atMost patience: Duration
@@ -66,7 +66,7 @@ struct StepWork: Sendable {
 
     private static var propagationPause: Duration { .milliseconds(100) }
 
-    /// Shorter than an execution's patience with a look.
+    /// Shorter than an execution's timeout for inspecting a step.
     private static var longestLook: Duration { .seconds(10) }
 
     private func lookForFailover(_ order: StepRequest) async -> Execution.Inspection {
@@ -115,11 +115,11 @@ struct StepWork: Sendable {
         guard let channel = part.channel, let text = order.action.with["text"]?.scalarText else {
             return .refused(reason: "the step names no channel of the plan, or no text")
         }
-        // Services for customers are tried without a message, and e-mail cannot be.
+        // In a drill, customer-facing services are checked without posting a message, which e-mail does not allow.
         guard order.kind != .drill || !part.isForCustomers || channel.uses.kind?.isPublic == true else {
             return .succeeded(outputs: [:], summary: "customers read nothing of a drill")
         }
-        // Elsewhere a message opens nothing that could end.
+        // On other channels a message opens nothing that could be resolved.
         let ends = order.action.with["ends"] == .flag(true) && channel.uses.kind?.isPublic == true
         let notification = Notification(
             deduplicationKey: "holdfast/\(order.application)/step/\(order.key.execution)/\(order.key.step)",
@@ -150,7 +150,7 @@ extension PortError {
     }
 }
 
-/// The part of the present plan that a step names.
+/// The part of the current plan that a step references.
 struct NamedInPlan: Sendable {
     var group: DNSGroup?
     var channel: Channel?

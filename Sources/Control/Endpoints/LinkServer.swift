@@ -5,18 +5,19 @@ import NIOCore
 import Ports
 import TLS
 
-/// Shows what the links in pages lead to. Only a POST acknowledges: mail scanners and previews open links too.
+/// Serves the acknowledgement links in pages. Only a POST acknowledges, because mail scanners and previews open links
+/// too.
 package struct LinkServer: Sendable {
     private let server: WebServer
-    /// The certificate that browsers get; `nil` where a reverse proxy has one.
+    /// The server certificate; `nil` if a reverse proxy terminates TLS.
     package let tls: ReloadableTLS?
 
     /// - Parameters:
-    ///   - host: an IP address of this host, where browsers or a reverse proxy ask.
+    ///   - host: an IP address of this host, for browsers or a reverse proxy.
     ///   - port: 0 for any free one.
-    ///   - tls: the certificate that browsers get; `nil` where a reverse proxy has one.
-    ///   - links: tells which links are good.
-    ///   - desk: knows the incidents.
+    ///   - tls: the server certificate; `nil` if a reverse proxy terminates TLS.
+    ///   - links: validates links.
+    ///   - desk: looks up incidents.
     /// - Returns: the server, which runs until it is closed.
     /// - Throws: ``PortError`` when the port cannot be used.
     package static func listen(
@@ -59,7 +60,7 @@ package struct LinkServer: Sendable {
             return page(LinkPage(incident: incident, briefing: briefing).html)
         case "POST":
             await desk.acknowledge(claim.incident, on: claim.channel, by: name(in: request.body))
-            // The same page: to load it again acknowledges nothing.
+            // Redirects to the same page, so that a reload does not acknowledge again.
             let place = links.link(to: claim.incident, since: incident.openedAt, on: claim.channel) ?? ""
             return WebServer.Reply(status: 303, headers: ["location": place], body: "")
         case _: return WebServer.Reply(status: 405, headers: ["allow": "GET, HEAD, POST"], body: "")
@@ -84,11 +85,11 @@ package struct LinkServer: Sendable {
     }
 
     private static let mostConnections = 64
-    /// A name of 100 letters.
+    /// Enough for a name of 100 characters.
     private static let longestBody = 4096
 }
 
-/// The page behind a link, for a phone at night: no script, and nothing from elsewhere.
+/// The acknowledgement page, designed for a phone: no scripts and no external resources.
 struct LinkPage {
     let incident: LinkedIncident
     /// Its title first, and its command last.

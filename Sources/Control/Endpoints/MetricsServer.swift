@@ -8,10 +8,10 @@ package struct MetricsServer: Sendable {
     private let server: WebServer
 
     /// - Parameters:
-    ///   - host: an IP address of this host; loopback, unless other hosts ask.
+    ///   - host: an IP address of this host; loopback, unless other hosts scrape it.
     ///   - port: 0 for any free one.
     ///   - desk: the controller.
-    ///   - own: adds what only the program knows.
+    ///   - own: adds the executable's own metrics.
     /// - Returns: the server, which runs until it is closed.
     /// - Throws: ``PortError`` when the port cannot be used.
     package static func listen(
@@ -38,7 +38,7 @@ package struct MetricsServer: Sendable {
 
     package func close() async { await server.close() }
 
-    /// Monitoring comes from a few places.
+    /// There are only a few scrapers.
     private static let mostConnections = 64
     /// Requests here need no body.
     private static let longestBody = 4096
@@ -47,7 +47,7 @@ package struct MetricsServer: Sendable {
 private actor Pages {
     private let desk: any MetricsSource
     private let own: @Sendable (inout Metrics) -> Void
-    /// Those who ask meanwhile get the same answer: however many ask, measuring takes one processor at most.
+    /// Concurrent scrapes share one result, so collection uses at most one core.
     private var measuring: Task<Metrics, Never>?
 
     init(desk: any MetricsSource, own: @escaping @Sendable (inout Metrics) -> Void) {

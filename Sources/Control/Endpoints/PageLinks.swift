@@ -10,7 +10,7 @@ package struct PageLinks: LinkMaker {
     private let secret: Secret
 
     /// - Parameters:
-    ///   - url: where people reach the controllers.
+    ///   - url: the controllers' external URL.
     ///   - secretFile: the file with the secret of all controllers, in one line.
     /// - Throws: ``PortError`` `.rejected` that names the key of the configuration or the file.
     package init(url: String, secretFile: String) throws(PortError) {
@@ -38,7 +38,7 @@ package struct PageLinks: LinkMaker {
         return "\(url)/\(incident)/\(channel)/\(code)"
     }
 
-    /// What a link says, which a proxy may have put below another path; `nil` for anything else.
+    /// Parses a link, which a proxy may have put under a path prefix; `nil` for anything else.
     static func claim(in target: String) -> Claim? {
         let parts = target.prefix { $0 != "?" }.split(separator: "/").suffix(3).map { String($0) }
         return parts.count == 3
@@ -51,7 +51,7 @@ package struct PageLinks: LinkMaker {
         fileprivate var code: String
     }
 
-    /// Whether the controllers have made the link for the incident that began then.
+    /// Whether the controllers issued the link for the incident that began at that time.
     func isOwn(_ claim: Claim, since begin: Timestamp) -> Bool {
         guard let code = code(of: claim.incident, begin, claim.channel) else { return false }
         return areEqualInConstantTime(Array(claim.code.utf8), Array(code.utf8))
@@ -63,7 +63,7 @@ package struct PageLinks: LinkMaker {
         return code.map { Hex.encode(Array($0.prefix(Self.codeLength))) }
     }
 
-    /// Half of it is as good, and people can still copy the link (RFC 2104, 5).
+    /// Half of the HMAC is secure enough, and keeps the link short enough to copy (RFC 2104, 5).
     private static let codeLength = 16
     private static let shortestSecret = 32
 }

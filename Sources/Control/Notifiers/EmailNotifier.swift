@@ -6,7 +6,7 @@ import Logging
 import Ports
 import Synchronization
 
-/// Sends e-mail, to each receiver by itself: what a server says of one address concerns no other.
+/// Sends e-mail to each recipient separately, so that one rejected address does not affect the others.
 struct EmailNotifier: Notifier {
     private let server: MailServer
     private let sender: String
@@ -48,13 +48,13 @@ struct EmailNotifier: Notifier {
             do throws(PortError) {
                 if let refusal = try await send(message, to: receiver) { failures.append((receiver, refusal)) }
             } catch {
-                // Where nobody answers, the other receivers need not wait for it again.
+                // If the server does not respond, do not wait for it again for the remaining recipients.
                 failures += receivers[index...].map { ($0, error) }
                 break
             }
         }
         guard failures.count < receivers.count else {
-            // Another try reaches those for whom it can be better.
+            // Prefer a retryable failure, so that a retry reaches those recipients.
             guard let failure = failures.first(where: { $0.error.code != .rejected }) ?? failures.first else { return }
             throw failure.error
         }
@@ -64,17 +64,18 @@ struct EmailNotifier: Notifier {
             }
         }
         let refused = failures.first { $0.error.code == .rejected }
-        // One wrong address fails no step of a recovery. Tests and drills are there to find it, but a page would be sent to all again.
+        // One bad address must not fail a recovery step. Tests and drills exist to find it, but a failed page would be
+        // resent to everyone.
         if let refused, notification.drill, notification.incident == nil { throw refused.error }
     }
 
-    /// - Returns: what the server has against it.
+    /// - Returns: the server's rejection, if any.
     private func send(_ message: String, to receiver: String) async throws(PortError) -> PortError? {
         try await DedicatedThread.run { () throws(PortError) in try server.send(message, from: sender, to: receiver) }
     }
 }
 
-/// A notification as an e-mail (RFC 5322). All about one incident becomes one thread.
+/// A notification as an e-mail (RFC 5322). All messages about an incident form one thread.
 struct EmailMessage {
     private let notification: Domain.Notification
     private let sender: String
@@ -86,7 +87,7 @@ struct EmailMessage {
         self.receivers = receivers
     }
 
-    /// The same notification gives the same bytes, by which receivers recognise a repetition.
+    /// The same notification gives the same bytes, by which recipients can recognise a duplicate.
     var text: String {
         let thread = id(of: notification.incident.map(\.rawValue) ?? notification.deduplicationKey)
         let name =
@@ -142,13 +143,13 @@ struct EmailMessage {
     }
 
     private static let longestLine = 900
-    /// An encoded word has at most 75 letters.
+    /// An encoded word has at most 75 characters.
     private static let longestWord = 42
     private static let longestDetails = 100_000
 }
 
-/// E-mails that a server has taken for some of their receivers and put off for others, as greylisting does with strangers. Each is sent
-/// again to that receiver alone, as mail servers do, until it is taken or overtaken by newer news.
+/// E-mails that a server accepted for some recipients and deferred for others, as with greylisting. Each is resent to
+/// that recipient alone until it is accepted or superseded by a newer notification.
 final class DeferredMail: Sendable {
     private struct Letter {
         let number: Int
@@ -165,14 +166,14 @@ final class DeferredMail: Sendable {
         self.logger = logger
     }
 
-    /// Sends these receivers no more of what a notification replaces.
+    /// Cancels the deferred e-mails to these recipients that the notification supersedes.
     func forget(whatComesBefore notification: Domain.Notification, for receivers: [String]) {
         waiting.withLock {
             $0.letters.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
         }
     }
 
-    /// Takes down why a receiver has not got an e-mail, and sends it again if that may pass. Returns at once.
+    /// Records why an e-mail was not delivered, and retries if the failure is transient. Returns immediately.
     func keep(
         _ notification: Domain.Notification,
         for receiver: String,
@@ -187,7 +188,7 @@ final class DeferredMail: Sendable {
             waiting.letters.append(Letter(number: waiting.count, notification: notification, receiver: receiver))
             return waiting.count
         }
-        // It outlives the delivery, which the other receivers have.
+        // The retry outlives the delivery, which has succeeded for the other recipients.
         Task {
             let outcome = await untilTaken(number, send)
             waiting.withLock { $0.letters.removeAll { $0.number == number } }
@@ -217,7 +218,7 @@ final class DeferredMail: Sendable {
 }
 
 extension Domain.Notification {
-    /// People who read that something is over need not read afterwards that it began.
+    /// A recipient who has seen the resolution does not need the original alert afterwards.
     fileprivate func isReplaced(by newer: Domain.Notification) -> Bool {
         deduplicationKey == newer.deduplicationKey
             || newer.severity == .resolved && application == newer.application && incident == newer.incident

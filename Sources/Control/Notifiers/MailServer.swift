@@ -4,7 +4,7 @@ import Domain
 import Foundation
 import Ports
 
-/// A mail server, asked by the program `curl`, which speaks SMTP with TLS and logs in.
+/// An SMTP server, reached through `curl`, which handles TLS and authentication.
 struct MailServer: Sendable {
     let address: HostAndPort
     /// As the plan writes it.
@@ -14,10 +14,10 @@ struct MailServer: Sendable {
     let trustFile: String?
     let timeout: Duration
 
-    /// Gives it an e-mail for one receiver. It blocks.
+    /// Submits an e-mail for one recipient. Blocking.
     ///
-    /// - Returns: what the server has against it; `nil` if it has taken it.
-    /// - Throws: ``PortError`` where it did not come to that.
+    /// - Returns: the server's rejection; `nil` if it accepted the message.
+    /// - Throws: ``PortError`` if the session failed before that.
     func send(_ message: String, from sender: String, to receiver: String) throws(PortError) -> PortError? {
         let file = FileManager.default.temporaryDirectory.appending(path: "holdfast-mail-\(UUID())").path
         let isWritten = FileManager.default.createFile(
@@ -58,13 +58,14 @@ struct MailServer: Sendable {
         ]
         if let login { settings.append(("user", login.text)) }
         if let trustFile { settings.append(("cacert", trustFile)) }
-        // curl remembers no address while a name server is silent.
+        // curl has no cached address to fall back on during a name server outage.
         if InternetAddress(address.host) == nil,
             let addresses = try? HostResolver.shared.addresses(of: address.host, within: timeout / 2)
         {
             settings.append(("resolve", "\(host):\(port):\(addresses.joined(separator: ","))"))
         }
-        // Servers that need no login often have an unsigned certificate: encrypted all the same is better than not.
+        // Servers without authentication often have a self-signed certificate; unverified TLS is still better than
+        // none.
         let flags = login == nil && port != 465 ? ["ssl", "insecure"] : ["ssl-reqd"]
         return (flags + ["verbose"]).map { "\($0)\n" }.joined()
             + settings.map { "\($0.0) = \"\(Self.escape($0.1))\"\n" }.joined()
@@ -74,8 +75,8 @@ struct MailServer: Sendable {
         text.backslashing("\\\"").escaping(["\n": "\\n", "\r": "\\r"])
     }
 
-    /// By which name the server is greeted: many want a whole one, and some know only the sender's domain. Clouds give hosts names that
-    /// nobody outside can look up.
+    /// The EHLO name. Many servers require a fully qualified name, and some know only the sender's domain. Cloud host
+    /// names do not resolve externally.
     private static func greeting(for sender: String) -> String {
         let domain = sender.fields(separatedBy: "@").last.map { $0.lowercased() } ?? ""
         var name = utsname()
@@ -84,7 +85,7 @@ struct MailServer: Sendable {
         return host.lowercased().hasSuffix(".\(domain)") ? host : domain
     }
 
-    /// What curl's exit status means (curl(1), "EXIT CODES"), and the server's last words.
+    /// What curl's exit status means (curl(1), "EXIT CODES"), and the server's last reply.
     private func refusal(_ status: Int32, _ conversation: Conversation, _ matter: String) throws(PortError)
         -> PortError?
     {
@@ -94,24 +95,24 @@ struct MailServer: Sendable {
         case (0, _): return nil
         case (126, _), (127, _):
             throw PortError(.rejected, "there is no program curl on this controller's host: apt install curl")
-        // A certificate, a login, or no encryption where there is a login.
+        // A certificate error, a failed login, or no TLS although a login is configured.
         case (35, _), (51, _), (58, _), (60, _), (64, _), (77, _), (67, nil), (67, (500...)?):
             throw PortError(.rejected, message)
         case (_, (500...)?): return PortError(.rejected, message)
         case (_, .some): return PortError(.unavailable, message)
-        // Only after the server has asked for the text, it can have all of it.
+        // The server can have received the message only after it asked for the data.
         case (_, nil): throw PortError(conversation.isUnanswered ? .outcomeUnknown : .unavailable, message)
         }
     }
 }
 
-/// What a mail server has answered, as curl shows it (`< 250 OK`).
+/// A mail server's replies, as curl prints them (`< 250 OK`).
 private struct Conversation {
-    /// The last answer, if it says no: for now (4xx), or for good (5xx).
+    /// The last reply, if it is a transient (4xx) or permanent (5xx) failure.
     let refusal: (code: Int, text: String)?
-    /// Whether it has asked for the text and said nothing after that.
+    /// Whether the server asked for the message data and did not reply after that.
     let isUnanswered: Bool
-    /// What curl itself says in the end.
+    /// curl's own final error message.
     let complaint: String?
 
     init(_ output: String) {
@@ -119,7 +120,7 @@ private struct Conversation {
         let answers = lines.filter { $0.hasPrefix("< ") }.compactMap { line in
             Int(line.dropFirst(2).prefix(3)).map { (code: $0, text: String(line.dropFirst(2).prefix(200))) }
         }
-        // 221 says farewell.
+        // 221 is the reply to QUIT.
         let last = answers.last { $0.code != 221 }
         refusal = last.flatMap { $0.code >= 400 ? $0 : nil }
         isUnanswered = last?.code == 354

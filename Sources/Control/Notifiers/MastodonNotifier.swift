@@ -4,7 +4,7 @@ import Domain
 import HTTP
 import Ports
 
-/// Posts to the public from an account of Mastodon. Of a drill nothing is posted.
+/// Posts publicly from a Mastodon account. Drills post nothing.
 struct MastodonNotifier: Notifier {
     private let statuses: MessagePost
     private let account: MessagePost
@@ -29,12 +29,12 @@ struct MastodonNotifier: Notifier {
     func deliver(_ notification: Notification) async throws(PortError) {
         let headers = [(name: "authorization", value: "Bearer \(token.text)")]
         guard !notification.drill, notification.severity != .page else {
-            // A token that may only write is good, and may not ask whose it is.
+            // A write-only token is valid, but may not read its account.
             try await account.send([], headers, by: .GET, accepting: 403)
             return
         }
         let text = ([notification.title] + notification.details).joined(separator: "\n")
-        // The server posts nothing twice under one key, also where its first answer was lost.
+        // The idempotency key prevents a duplicate post if the first response was lost.
         let key = (name: "idempotency-key", value: notification.deduplicationKey)
         try await statuses.send(try MessagePost.json(["status": text.shortened(to: Self.longest)]), headers + [key])
     }

@@ -2,17 +2,17 @@ import Foundation
 import HTTP
 import Ports
 
-/// Posts JSON to a service that tells people, or asks it, once, and says what may be done next where that fails.
+/// Sends one JSON request to a notification service, and classifies a failure as retryable or not.
 struct MessagePost: Sendable {
     /// Only its origin is shown: the rest may be secret.
     var url: WebURL
     let timeout: Duration
     let web: WebClient
-    /// What is sent, for people.
+    /// What is being sent, for error messages.
     var matter = "the notification"
 
     static let usualTimeout = Duration.seconds(10)
-    /// How much of an answer is shown to people.
+    /// How much of a response is included in error messages.
     private static let longestAnswer = 200
 
     static func json(_ message: some Encodable) throws(PortError) -> [UInt8] {
@@ -27,9 +27,9 @@ struct MessagePost: Sendable {
     ///   - body: what is sent.
     ///   - more: headers, besides the type of the body.
     ///   - method: of the request.
-    ///   - longestAnswer: what is read of it.
-    ///   - accepted: a status that is as good as success.
-    /// - Returns: the answer, or the beginning of a long one.
+    ///   - longestAnswer: the most bytes to read of the response.
+    ///   - accepted: a status that also counts as success.
+    /// - Returns: the response, or the beginning of a long one.
     /// - Throws: ``PortError`` that says whether to try again.
     @discardableResult
     func send(
@@ -39,7 +39,7 @@ struct MessagePost: Sendable {
         longestAnswer: Int = Self.longestAnswer,
         accepting accepted: Int? = nil
     ) async throws(PortError) -> [UInt8] {
-        // A connection of its own each time: one that was kept may be closed by now, and then the outcome is unknown.
+        // Uses a new connection each time: a pooled one may have been closed, which would leave the outcome unknown.
         let question = WebClient.Question(
             method,
             url: url.text,
@@ -51,7 +51,7 @@ struct MessagePost: Sendable {
         let answer: WebAnswer
         do throws(WebFailure) {
             answer = try await web.exchange(question, within: timeout)
-            // The status decides, even if the rest does not come.
+            // The status code decides, even if the body does not arrive.
             if answer.status == nil, let trouble = answer.trouble(within: timeout) { throw trouble }
         } catch {
             throw error.mayHaveArrived
@@ -75,7 +75,7 @@ struct MessagePost: Sendable {
         }
     }
 
-    /// Seconds, or the time when to come again (RFC 9110, 10.2.3), which is by the server's clock.
+    /// Either seconds, or a date by the server's clock (RFC 9110, 10.2.3).
     private func pause(in answer: WebAnswer) -> Duration? {
         // PagerDuty uses the second name.
         guard let text = answer.header("retry-after") ?? answer.header("ratelimit-reset") else { return nil }
@@ -85,7 +85,7 @@ struct MessagePost: Sendable {
         return end > now ? .seconds(end - now) : nil
     }
 
-    /// Receivers say there what is wrong.
+    /// Receivers put their error message there.
     private static func firstLine(of body: [UInt8]) -> String {
         let printable = body.prefix(longestAnswer).prefix { $0 != 0x0A && $0 != 0x0D }.filter {
             $0 >= 0x20 && $0 != 0x7F

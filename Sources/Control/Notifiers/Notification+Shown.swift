@@ -1,10 +1,10 @@
 import Domain
 
 extension Notification {
-    /// The title for people: that of a drill says so.
+    /// The displayed title, which marks drills.
     var shownTitle: String { !drill || title.hasPrefix(Self.drillMark) ? title : "\(Self.drillMark)\(title)" }
 
-    /// The details, one a line. What a service would refuse as too long is counted instead; a page keeps its command.
+    /// The details, one per line. Lines beyond the service's limit are replaced by a count; a page keeps its command.
     func shownDetails(atMost longest: Int) -> String {
         let all = details.joined(separator: "\n")
         guard all.utf16.count > longest else { return all }
@@ -19,6 +19,6 @@ extension Notification {
         return (lines + [rest] + ending).joined(separator: "\n")
     }
 
-    /// Room for the line that counts the others.
+    /// Space for the line that counts the omitted ones.
     private static let longestRest = 60
 }

@@ -5,7 +5,7 @@ import Foundation
 import HTTP
 import Ports
 
-/// Tells PagerDuty (Events API v2): pages become alerts, and their end resolves these. Notes become change events, which wake no one.
+/// Notifies PagerDuty (Events API v2). Pages trigger and resolve alerts; notes become change events, which page no one.
 struct PagerDutyNotifier: Notifier {
     private let routingKey: Secret
     private let alerts: MessagePost
@@ -101,17 +101,17 @@ struct PagerDutyNotifier: Notifier {
 
     static let usualOrigin = "https://events.pagerduty.com"
 
-    /// The name of a page at the service.
+    /// The deduplication key of a page.
     static func key(of page: String) -> String { String(page.prefix(longestKey)) }
 
-    // The limits of the service.
+    // PagerDuty's limits.
     private static let longestKey = 255
     private static let longestSummary = 1024
     /// A whole event may have 512 KB.
     private static let longestDetails = 100_000
 }
 
-/// Reads in PagerDuty (REST API v2) which people have acknowledged a page.
+/// Reads from PagerDuty (REST API v2) who has acknowledged a page.
 struct PagerDutyAcknowledgements: AcknowledgementReader {
     private let token: Secret
     private let incidents: MessagePost
@@ -171,7 +171,7 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
             /// The name; `null` is allowed.
             let summary: String?
 
-            /// What Holdfast itself acknowledges there, after an operator's command, is by the service.
+            /// Acknowledgements that Holdfast sends after an operator's command are attributed to the service.
             var isPerson: Bool { type.hasPrefix("user") }
 
             var name: OperatorName { summary.flatMap { OperatorName(unverified: $0) } ?? OperatorName(id) }

@@ -55,7 +55,7 @@ struct SlackText: Encodable {
             } ?? [])
     }
 
-    // The limits of the service.
+    // Slack's limits.
     private static let longestHeader = 150
     private static let longestText = 3000
 }

@@ -6,8 +6,8 @@ import HTTP
 import Ports
 import Synchronization
 
-/// Keeps one thread for each incident in a channel of Slack, by the token of an app. The first message always shows the present state, and
-/// names the incident in its metadata, by which any controller finds it again.
+/// Keeps one thread for each incident in a channel of Slack, by the token of an app. The first message always shows the
+/// current state, and names the incident in its metadata, by which any controller finds it again.
 struct SlackThreadNotifier: Notifier {
     private let token: Secret
     private let channel: String
@@ -44,13 +44,13 @@ struct SlackThreadNotifier: Notifier {
         let subject = notification.incident?.rawValue ?? notification.deduplicationKey
         let own = "\(notification.severity.rawValue) \(notification.at) \(notification.title)"
         var first = try await firstMessage(about: subject, isUrgent: notification.severity == .page)
-        // Trouble without an incident may come again: then it is a thread of its own.
+        // An alert without an incident may recur; it then gets a new thread.
         if notification.incident == nil, notification.severity == .page,
             first?.metadata?.payload?.last?.hasPrefix(Domain.Notification.Severity.resolved.rawValue) == true
         {
             first = nil
         }
-        // Its answer may have been lost.
+        // Already posted: the response to an earlier attempt may have been lost.
         guard first?.metadata?.payload?.last != own else { return }
         var message = Message(channel: channel, SlackText(notification), subject: subject, last: own)
         guard let first else {
@@ -68,7 +68,8 @@ struct SlackThreadNotifier: Notifier {
         var present = Message(channel: channel, SlackText(notification), subject: subject, last: own)
         present.time = first.time
         do throws(PortError) { _ = try await ask("chat.update", present) } catch {
-            // Slack lets only the app that wrote a message change it, and some teams only for a while. The thread has the news.
+            // Slack lets only the authoring app edit a message, and some workspaces only for a limited time. The update
+            // is in the thread anyway.
             guard error.code == .rejected else { throw error }
         }
     }
@@ -127,7 +128,7 @@ struct SlackThreadNotifier: Notifier {
         "internal_error", "fatal_error", "request_timeout", "service_unavailable", "ratelimited",
     ]
 
-    /// Slack refuses with status 200 and a word.
+    /// Slack reports errors with status 200 and an error code.
     private static func remedy(for error: String, in channel: String) -> String {
         switch error {
         case "not_in_channel": "Slack refuses the message: invite the app to the channel \(channel)"
@@ -143,7 +144,7 @@ struct SlackThreadNotifier: Notifier {
     private struct Metadata: Codable {
         struct Payload: Codable {
             let subject: String?
-            /// The notification that was told last.
+            /// The last notification that was posted.
             let last: String?
         }
 
@@ -161,7 +162,7 @@ struct SlackThreadNotifier: Notifier {
         let text: String
         let blocks: [SlackText.Block]
         var metadata: Metadata?
-        /// The message to answer.
+        /// The message to reply to.
         var thread: String?
         var isShownOutside: Bool?
         /// The message to change.
@@ -220,7 +221,7 @@ struct SlackThreadNotifier: Notifier {
     private static let longestAnswer = 32 << 20
 }
 
-/// What services have taken of deliveries that are not complete yet, so that another try does not repeat it.
+/// The accepted parts of incomplete deliveries, so that a retry does not repeat them.
 final class Receipts: Sendable {
     private let known = Mutex<[String]>([])
 

@@ -5,8 +5,8 @@ import Foundation
 import HTTP
 import Ports
 
-/// Tells customers on a page of Atlassian Statuspage (API v1). Each application has at most one open incident there, and all that is said
-/// until its end are updates of it. Of a drill nothing is shown.
+/// Notifies customers on Atlassian Statuspage (API v1). Each application has at most one open incident there, and every
+/// message until its resolution updates it. Drills post nothing.
 struct StatusPageNotifier: Notifier {
     private let incidents: MessagePost
     private let key: Secret
@@ -33,10 +33,10 @@ struct StatusPageNotifier: Notifier {
     func deliver(_ notification: Domain.Notification) async throws(PortError) {
         let topic = "holdfast/\(notification.application?.rawValue ?? "")"
         let open = try await openIncidents().first { $0.metadata?.holdfast?.topic == topic }
-        // The question has shown that the key is good, and customers must not read more.
+        // That request has validated the key; customers must not see drills or pages.
         guard !notification.drill, notification.severity != .page else { return }
         let text = ([notification.title] + notification.details).joined(separator: "\n")
-        // Its answer may have been lost.
+        // Already posted: the response to an earlier attempt may have been lost.
         guard notification.severity == .resolved || open?.updates.first?.body != text else { return }
         var change = Change(body: text)
         if notification.severity == .resolved { (change.status, change.states) = ("resolved", states("operational")) }
@@ -50,7 +50,7 @@ struct StatusPageNotifier: Notifier {
         try await send(change, to: "/\(open.id)", by: .PATCH)
     }
 
-    /// What the page, and programs that ask it, show of the components.
+    /// The component states that the page and its API show.
     private func states(_ state: String) -> [String: String]? {
         components.isEmpty ? nil : Dictionary(components.map { ($0, state) }) { first, _ in first }
     }
@@ -101,7 +101,7 @@ struct StatusPageNotifier: Notifier {
         var name: String?
         var body: String
         var status: String?
-        /// Those that are affected.
+        /// The affected components.
         var components: [String]?
         var states: [String: String]?
         var metadata: Incident.Metadata?
@@ -113,6 +113,6 @@ struct StatusPageNotifier: Notifier {
         }
     }
 
-    /// The limit of the service.
+    /// Statuspage's limit.
     private static let longestName = 255
 }

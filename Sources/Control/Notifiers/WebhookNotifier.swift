@@ -44,7 +44,7 @@ struct WebhookSettings: Sendable {
     let authorization: String?
     /// Signs what is sent; `nil` sends it unsigned.
     let secret: Secret?
-    /// How long one delivery may take.
+    /// The timeout for one delivery.
     let timeout: Duration
 
     /// - Parameters:

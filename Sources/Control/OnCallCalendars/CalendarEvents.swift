@@ -8,8 +8,9 @@ struct CalendarEvents {
 
     /// - Parameters:
     ///   - bytes: the whole calendar.
-    ///   - zone: of whole days, where the plan names one.
-    /// - Throws: ``PortError/Code/rejected`` for what is no calendar, and ``PortError/Code/unavailable`` for a part of one.
+    ///   - zone: for all-day events, if the plan names one.
+    /// - Throws: ``PortError/Code/rejected`` for data that is not a calendar, and ``PortError/Code/unavailable`` for a
+    ///   truncated one.
     init(_ bytes: [UInt8], in zone: TimeZone?) throws(PortError) {
         let lines = CalendarLine.lines(of: bytes)
         guard lines.first?.isBoundary("BEGIN", "VCALENDAR") ?? bytes.isEmpty else {
@@ -39,9 +40,9 @@ struct CalendarEvents {
         }
     }
 
-    /// Who is on call. Of several events at once those count that have no other one within them.
+    /// Who is on call. Of overlapping events, only those that contain no other one count.
     ///
-    /// - Throws: ``PortError/Code/rejected`` where the events do not say it.
+    /// - Throws: ``PortError/Code/rejected`` if the events do not determine it.
     func turn(among contacts: [Contact], at time: Timestamp) throws(PortError) -> Turn {
         let now = time.seconds
         for event in events where !event.isCancelled && event.hasBegun(at: now) {
@@ -80,7 +81,7 @@ struct CalendarEvents {
 }
 
 extension CalendarEvent {
-    /// For people who look for it.
+    /// Identifies the event in messages.
     fileprivate var title: String { "the calendar's event \"\(summary.prefix(60))\"" }
 }
 
@@ -92,11 +93,11 @@ struct CalendarEvent {
     private(set) var isCancelled = false
     /// The occurrence of the event with the same `uid` that this one replaces, perhaps with all later ones.
     private(set) var replaced: (instant: Int64, isWithLater: Bool)?
-    /// Why it cannot be understood.
+    /// Why it cannot be parsed.
     private(set) var problem: PortError?
     private var start: CalendarTime?
     private var end: CalendarTime?
-    /// In seconds by the clock: a night shift ends at six, also when summer time begins.
+    /// In wall-clock seconds: a night shift ends at six, even when daylight saving time begins.
     private var duration: Int64?
     private var repetition: CalendarRepetition?
     private var additions: [CalendarTime] = []
@@ -125,7 +126,7 @@ struct CalendarEvent {
         }
     }
 
-    /// Whether its time depends on where its readers are.
+    /// Whether it has a floating time, which depends on the reader's time zone.
     var isVague: Bool { if case .unsaid? = start?.zone { true } else { false } }
 
     /// Whether it has begun, as far as it is understood.
@@ -133,8 +134,8 @@ struct CalendarEvent {
 
     /// - Parameters:
     ///   - others: the events with the same `uid` that replace some of its occurrences.
-    ///   - now: what was over long before is left out, and all but the next one after it.
-    /// - Returns: when it takes place.
+    ///   - now: occurrences that ended long before are omitted, as are all later ones but the next.
+    /// - Returns: its occurrences.
     func shifts(without others: [CalendarEvent], around now: Int64) -> [CalendarShift] {
         guard let start else { return [] }
         let lasting = others.filter { $0.replaced?.isWithLater == true }.compactMap { other in
@@ -142,7 +143,7 @@ struct CalendarEvent {
                 other.replaced.map { (event: other, from: $0.instant, move: begin.instant - $0.instant) }
             }
         }.sorted { $0.from < $1.from }
-        // One that is not over may have begun so long ago.
+        // An occurrence that is still running may have begun this long ago.
         let length = ([self] + others).map(\.length).max() ?? 0
         let margin = length + (lasting.map { abs($0.move) }.max() ?? 0) + 2 * 86_400
         let clock = start.zone.clock(at: now)
@@ -164,7 +165,7 @@ struct CalendarEvent {
 
     private func shift(at clock: Int64) -> CalendarShift {
         let zone = start?.zone ?? .unsaid
-        // Wherever its readers are, it is covered.
+        // Widened to cover every possible time zone.
         let vagueness = isVague ? Self.vagueness : 0
         return CalendarShift(
             event: self,
@@ -176,11 +177,11 @@ struct CalendarEvent {
     private var length: Int64 {
         guard let start else { return 0 }
         let length = duration ?? end.map { start.zone.clock(at: $0.instant) - start.clock } ?? 0
-        // Without an end, an event without a time is a day.
+        // An all-day event without an end lasts one day.
         return length <= 0 && start.isDay ? 86_400 : max(length, 0)
     }
 
-    /// No clock is further from UTC.
+    /// The largest UTC offset.
     private static let vagueness: Int64 = 14 * 3600
 }
 
@@ -190,7 +191,7 @@ struct CalendarShift {
     let start: Int64
     let end: Int64
 
-    /// Whether the other one replaces it for a time, as a colleague does who steps in for a day of a week.
+    /// Whether the other shift temporarily overrides this one, as when a colleague covers one day of a week.
     func contains(_ other: CalendarShift) -> Bool {
         start <= other.start && other.end <= end && other.end - other.start < end - start
     }

@@ -1,10 +1,10 @@
 import Domain
 
-/// A person who was invited to an event, and the answer (RFC 5545, 3.8.4.1).
+/// An attendee of an event, and their reply (RFC 5545, 3.8.4.1).
 struct CalendarGuest {
     enum Answer { case accepted, none, declined }
 
-    /// In small letters. Apple and Nextcloud have them in a parameter.
+    /// In lower case. Apple and Nextcloud have them in a parameter.
     let addresses: [String]
     let name: String
     let answer: Answer
@@ -26,8 +26,8 @@ struct CalendarGuest {
 }
 
 extension CalendarEvent {
-    /// Whom the event means: those in its title, unless they have declined, and of the guests those who have accepted.
-    /// Guests who are in the title too are meant, and the others only informed.
+    /// The contacts that the event puts on call: those in its title, unless they declined, and the attendees who
+    /// accepted. If some attendees are also in the title, only they count; the others are merely informed.
     func people(among contacts: [Contact]) -> [ContactID] {
         func ids(_ answer: CalendarGuest.Answer) -> Set<ContactID> {
             Set(guests.filter { $0.answer == answer }.flatMap { $0.people(among: contacts) })
@@ -51,7 +51,7 @@ extension CalendarEvent {
 }
 
 extension CalendarGuest {
-    /// Whoever has the address or, if nobody has, the name.
+    /// The contacts with this address or, failing that, with this name.
     fileprivate func people(among contacts: [Contact]) -> [ContactID] {
         let own = contacts.filter { contact in addresses.contains { contact.has(address: $0) } }
         guard own.isEmpty else { return own.map(\.id) }
@@ -64,14 +64,15 @@ extension Contact {
 }
 
 extension [Contact] {
-    /// Those whose e-mail address or whole name stands in the text or, without such, whose name in the plan is one of its words.
+    /// The contacts whose e-mail address or full name appears in the text or, failing that, whose name in the plan is
+    /// one of its words.
     fileprivate func named(in text: String) -> [ContactID] {
         let addresses = Self.marks(in: text, with: "@-_.+'")
         let words = Contact.words(of: text)
         let named = filter { contact in
             contact.email.map { addresses.contains($0.lowercased()) } == true || words.names(contact.nameWords)
         }
-        // Of Ann Lee and Ann Lee Smith the longer name is meant.
+        // Prefer the longer match: Ann Lee Smith over Ann Lee.
         let whole = named.filter { contact in
             !named.contains { $0.nameWords.count > contact.nameWords.count && $0.nameWords.names(contact.nameWords) }
         }
@@ -87,7 +88,7 @@ extension [Contact] {
 }
 
 extension [String] {
-    /// Whether the words of a name stand side by side: `Lee, Ann` is Ann Lee.
+    /// Whether the words of a name are adjacent: `Lee, Ann` is Ann Lee.
     fileprivate func names(_ name: [String]) -> Bool {
         guard !name.isEmpty, name.count <= count else { return false }
         return (0...(count - name.count)).contains { self[$0..<($0 + name.count)].sorted() == name.sorted() }

@@ -8,7 +8,7 @@ struct CalendarLine {
     let parameters: [String: String]
     let value: String
 
-    /// Long lines are folded, also in the middle of a letter: the next one begins with a blank.
+    /// Long lines are folded, even within a character: the continuation begins with white space.
     static func lines(of bytes: [UInt8]) -> [CalendarLine] {
         var lines: [[UInt8]] = []
         for line in bytes.trimmingPrefix(SmallFile.mark).split(separator: UInt8(ascii: "\n")) {
@@ -39,14 +39,14 @@ struct CalendarLine {
 
     func isBoundary(_ name: String, _ value: String) -> Bool { self.name == name && self.value.uppercased() == value }
 
-    /// The value for people.
+    /// The unescaped value.
     var text: String {
         value.replacing(/\\([\\,;nN])/.matchingSemantics(.unicodeScalar)) { $0.1.lowercased() == "n" ? " " : $0.1 }
     }
 
     /// The times of a line that may have several.
     ///
-    /// - Throws: ``PortError/Code/rejected`` where one is no time.
+    /// - Throws: ``PortError/Code/rejected`` if one is no time.
     func times(in zones: CalendarZones) throws(PortError) -> [CalendarTime] {
         let zone = zones.zone(parameters["TZID"])
         var times: [CalendarTime] = []
@@ -74,7 +74,7 @@ struct CalendarLine {
 }
 
 extension Substring.UnicodeScalarView {
-    /// Where the letter stands outside of quotation marks.
+    /// The positions of the character outside quotation marks.
     fileprivate func unquoted(_ letter: Unicode.Scalar) -> [Index] {
         var isQuoted = false
         return indices.filter { index in

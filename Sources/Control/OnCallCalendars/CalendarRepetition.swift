@@ -3,7 +3,7 @@ import Ports
 
 /// How an event repeats (RFC 5545, 3.3.10): every so many days, weeks, months or years, on some of their days.
 ///
-/// Foundation's own `RecurrenceRule` takes the second Sunday for the third, and ends the program for some rules.
+/// Foundation's own `RecurrenceRule` takes the second Sunday for the third, and crashes on some rules.
 struct CalendarRepetition {
     private enum Unit: String { case day = "DAILY", week = "WEEKLY", month = "MONTHLY", year = "YEARLY" }
 
@@ -27,7 +27,7 @@ struct CalendarRepetition {
     private let weekdays: [Weekday]
     private let monthDays: [Int64]
     private let months: [Int64]
-    /// Which of the days of a unit that remain: 1 for the first, -1 for the last.
+    /// Which of a period's matching days to keep: 1 for the first, -1 for the last.
     private let places: [Int]
     private let firstWeekday: Int64
 
@@ -62,15 +62,15 @@ struct CalendarRepetition {
     ///   - start: the first one.
     ///   - earliest: those before are left out.
     ///   - latest: the list ends with the first one after it, if that is within a year.
-    /// - Returns: when it takes place, as clocks show it.
+    /// - Returns: the occurrences, in local time.
     func clocks(from start: CalendarTime, since earliest: Int64, to latest: Int64) -> [Int64] {
         let (first, time) = (Self.day(of: start.clock), start.clock - Self.day(of: start.clock) * 86_400)
         let last = end.map { end in
-            // Of a whole day all of it. In UTC it is another time on these clocks.
+            // A date includes its whole day. A UTC time is converted to local time.
             if case .known = end.zone { start.zone.clock(at: end.clock) } else { end.clock + (end.isDay ? 86_399 : 0) }
         }
         var (clocks, number) = ([Int64](), 0)
-        // Those that are counted are counted from the first.
+        // A rule with a count must be expanded from the first occurrence.
         var step = count == nil ? max(units(from: first, to: Self.day(of: earliest)) / interval - 1, 0) : 0
         while true {
             let (begin, days) = days(ofUnit: step * interval, after: first)
@@ -134,7 +134,7 @@ struct CalendarRepetition {
             }
         }
         guard monthDays.isEmpty else { return true }
-        // Without days, it is that of the first one.
+        // A rule without days uses the day of the first occurrence.
         return switch unit {
         case .day: true
         case .week: weekday == Self.weekday(of: start.daysSince1970)

@@ -4,7 +4,7 @@ import Foundation
 import HTTP
 import Ports
 
-/// Reads rotas: turns by the clocks of a time zone, or the events of an iCalendar.
+/// Reads rotas: fixed rotations in a time zone's local time, or the events of an iCalendar.
 package struct CalendarRotaReader: RotaReader {
     private let web = WebClient()
 
@@ -25,13 +25,13 @@ package struct CalendarRotaReader: RotaReader {
         }
         let calendar =
             source.hasPrefix("/") ? try SmallFile.contents(source, atMost: Self.longest) : try await page(source)
-        // A long calendar takes its time, and others wait for these threads.
+        // Parsing a large calendar is slow, and must not block the shared thread pool.
         return try await DedicatedThread.run { () throws(PortError) in
             try CalendarEvents(calendar, in: zone).turn(among: contacts, at: time)
         }
     }
 
-    /// Turns change at the same time on the clock, also when summer time begins.
+    /// Shifts change at the same local time, even when daylight saving time begins.
     private static func turn(by rota: Rota, in zone: CalendarZone, at now: Int64) throws(PortError) -> Turn {
         guard let from = rota.from, let first = CalendarTime(written: from, in: zone), !rota.turns.isEmpty else {
             throw PortError(.rejected, "on_call.from must be a time such as 2026-12-21T09:00")
@@ -40,7 +40,7 @@ package struct CalendarRotaReader: RotaReader {
         let length = max(rota.every.components.seconds, 1)
         var number = (zone.clock(at: now) - first.clock) / length
         func end() -> Int64 { zone.instant(of: first.clock + (number + 1) * length) }
-        // In autumn clocks show an hour twice, and a turn that ends in it ends in the first one.
+        // When daylight saving time ends an hour repeats; a shift that ends in it ends at its first occurrence.
         while end() <= now { number += 1 }
         return Turn([rota.turns[Int(number) % rota.turns.count]], until: Timestamp(seconds: end()))
     }

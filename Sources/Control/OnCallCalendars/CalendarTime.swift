@@ -3,7 +3,7 @@ import Foundation
 
 /// A time as a calendar writes it.
 struct CalendarTime {
-    /// What clocks in the zone show, in seconds since they showed the beginning of 1970.
+    /// Local time, in seconds since 1970-01-01 00:00 local time.
     let clock: Int64
     /// Whether it is a whole day.
     let isDay: Bool
@@ -28,7 +28,7 @@ struct CalendarTime {
         self.zone = parts.7 == nil ? zone : .known(.gmt)
     }
 
-    /// Reads `2026-12-21T09:00`, as people write it.
+    /// Reads `2026-12-21T09:00`, as written in a plan.
     init?(written text: String, in zone: CalendarZone) {
         let digits = text.filter(\.isNumber)
         let time = digits.count == 8 ? "000000" : digits.dropFirst(8) + (digits.count == 12 ? "00" : "")
@@ -36,12 +36,12 @@ struct CalendarTime {
     }
 }
 
-/// Says how far the clocks of a place are ahead of UTC, in seconds.
+/// The UTC offset of a time zone, in seconds.
 enum CalendarZone: Sendable {
     case known(TimeZone)
-    /// As a calendar defines it: from when on clocks are how far ahead, and before all that.
+    /// Defined in the calendar: the offset transitions, and the offset before the first.
     case defined([Change], before: Int64)
-    /// The calendar means the clocks of its readers.
+    /// Floating time: the reader's local time.
     case unsaid
 
     struct Change {
@@ -57,7 +57,8 @@ enum CalendarZone: Sendable {
         }
     }
 
-    /// When clocks show a time. What they show twice is the first, and what they skip counts as before the change (RFC 5545, 3.3.5).
+    /// Converts a local time to an instant. A repeated time is its first occurrence, and a skipped one uses the offset
+    /// before the transition (RFC 5545, 3.3.5).
     func instant(of clock: Int64) -> Int64 {
         let (before, after) = (offset(at: clock - 86_400), offset(at: clock + 86_400))
         let (first, second) = (clock - before, clock - after)
@@ -76,7 +77,7 @@ extension Timestamp {
 /// The time zones of a calendar: this host's by their names, or else as the calendar defines them (`VTIMEZONE`; RFC 5545, 3.6.5).
 struct CalendarZones {
     private var definitions: [String: CalendarZone] = [:]
-    /// Of whole days, and of times that name none.
+    /// The default zone, for all-day events and times without a zone.
     private(set) var usual = CalendarZone.unsaid
 
     /// - Parameters:
@@ -101,18 +102,18 @@ struct CalendarZones {
         usual = self.zone(own ?? (definitions.count == 1 ? definitions.keys.first : nil))
     }
 
-    /// The zone of that name; what no one defines is the usual one.
+    /// The zone of that name, or the default if it is undefined.
     func zone(_ name: String?) -> CalendarZone {
         guard let name else { return usual }
         return TimeZone(identifier: WindowsZones.names[name] ?? name).map { .known($0) } ?? definitions[name] ?? usual
     }
 }
 
-/// A part of a definition: on which days clocks change, and how far ahead of UTC they are from then on.
+/// Part of a zone definition: the transition dates, and the UTC offset from then on.
 private struct Observance {
     var lines: [CalendarLine] = []
 
-    /// `nil` where a part cannot be understood.
+    /// `nil` if a part cannot be understood.
     static func zone(of observances: [Observance]) -> CalendarZone? {
         let parts = observances.compactMap(\.changes)
         guard parts.count == observances.count else { return nil }

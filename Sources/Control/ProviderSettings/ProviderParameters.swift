@@ -11,7 +11,7 @@ package struct ProviderParameters {
 
     /// - Parameters:
     ///   - parameters: as the plan has them.
-    ///   - kind: says which there are.
+    ///   - kind: defines the valid parameters.
     ///   - place: what they belong to.
     /// - Throws: ``PortError`` `.rejected` for one that does not exist.
     package init(_ parameters: Parameters, of kind: some Kind, _ place: String) throws(PortError) {
@@ -25,7 +25,7 @@ package struct ProviderParameters {
 
     package subscript(name: String) -> Parameter? { parameters[name] }
 
-    /// A text; `nil` where the plan does not have it.
+    /// A text; `nil` if the plan does not have it.
     package func text(_ name: String) throws(PortError) -> String? {
         guard let parameter = parameters[name] else { return nil }
         guard let text = parameter.scalarText, !text.isEmpty else {
@@ -39,7 +39,7 @@ package struct ProviderParameters {
         try text(name).map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
     }
 
-    /// The only line of the file that a parameter names; `nil` where the plan does not have it.
+    /// The only line of the file that a parameter names; `nil` if the plan does not have it.
     package func line(inFile name: String) throws(PortError) -> [UInt8]? {
         guard let path = try text(name) else { return nil }
         let text = try SmallFile.contents(path)
@@ -51,7 +51,7 @@ package struct ProviderParameters {
         return Array(line.trimmingPrefix(SmallFile.mark))
     }
 
-    /// A key that a service has made, from the file that a parameter names. It has no blanks, so those around it came with the copying.
+    /// Reads an API key from the file that a parameter names. Keys contain no white space, so any around it is trimmed.
     package func key(inFile name: String) throws(PortError) -> Secret? {
         guard let key = try line(inFile: name)?.trimmed else { return nil }
         guard key.allSatisfy({ (0x21...0x7E).contains($0) }) else {
@@ -60,7 +60,7 @@ package struct ProviderParameters {
         return Secret(key)
     }
 
-    /// How long one request may take.
+    /// The timeout for one request.
     package func timeout(usually usual: Duration) throws(PortError) -> Duration {
         guard let parameter = parameters["timeout"] else { return usual }
         guard let timeout = parameter.scalarText.flatMap({ Duration(text: $0) }), timeout > .zero,
@@ -72,7 +72,7 @@ package struct ProviderParameters {
         return timeout
     }
 
-    /// - Returns: the error for a parameter that says nothing useful.
+    /// - Returns: the error for an invalid parameter.
     package func wrong(_ name: String, _ complaint: String) -> PortError {
         PortError(.rejected, "\(place): with.\(name) \(complaint)")
     }

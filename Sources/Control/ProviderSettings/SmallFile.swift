@@ -1,9 +1,9 @@
 import Glibc
 import Ports
 
-/// Reads files that people wrote: keys and secrets.
+/// Reads operator-provided key and secret files.
 package enum SmallFile {
-    /// Editors of Windows write it before a text in UTF-8.
+    /// The UTF-8 byte-order mark, which Windows editors write.
     package static let mark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
     /// - Parameters:
@@ -28,7 +28,7 @@ package enum SmallFile {
 }
 
 extension [UInt8] {
-    /// The text without what copying and editors of Windows leave around it: blanks, line ends, and the mark of UTF-8.
+    /// The text without surrounding spaces, line endings and the UTF-8 byte-order mark.
     package var trimmed: ArraySlice<UInt8> {
         func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || (0x09...0x0D).contains(byte) }
         let text = trimmingPrefix(SmallFile.mark).trimmingPrefix(while: isBlank)

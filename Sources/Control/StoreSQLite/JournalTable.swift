@@ -15,7 +15,8 @@ enum JournalTable {
         }
     }
 
-    /// Adds entries as they were stored elsewhere, if each follows by the chain; those that are here already are passed over.
+    /// Adds entries as they were stored elsewhere, if each follows by the chain; those that are here already are
+    /// skipped.
     static func copy(_ entries: [StoredEntry], to database: Database) throws {
         var chain = try end(of: database)
         for entry in entries where entry.position > chain.position {
@@ -99,11 +100,11 @@ enum JournalTable {
         }
     }
 
-    /// Goes through the whole journal and calls back with every good entry.
+    /// Goes through the whole journal and calls back with every valid entry.
     ///
     /// - Returns: the end of the chain.
-    /// - Throws: ``JournalDamage`` at the first place that is not good: bytes that do not match, a record that is missing, also
-    ///   at the end, or a page that SQLite cannot read.
+    /// - Throws: ``JournalDamage`` at the first invalid position: bytes that do not match, a record that is missing,
+    ///   also at the end, or a page that SQLite cannot read.
     @discardableResult
     static func verify(
         in database: Database,
@@ -126,7 +127,8 @@ enum JournalTable {
         return chain
     }
 
-    /// The store has written down where its journal ends, so that records cut off or put on are seen, however well chained.
+    /// The store records where its journal ends, so that truncated or appended records are detected even if the chain
+    /// is valid.
     private static func require(_ chain: JournalChain, within end: JournalChain) throws(JournalDamage) {
         if chain.position > end.position {
             throw JournalDamage(position: chain.position, reason: "it was not added by the store")

@@ -4,7 +4,7 @@ import GRDB
 import JournalFormat
 import Ports
 
-/// The journal of a controller that does not run, to be read and checked only.
+/// Read-only access to the journal of a stopped controller.
 ///
 /// It holds the directory's lock, so that no controller starts meanwhile. Each call blocks while it reads.
 package final class OfflineJournal: Sendable {
@@ -38,10 +38,10 @@ package final class OfflineJournal: Sendable {
         try read { try JournalTable.chain(at: position, in: $0) }
     }
 
-    /// Checks the whole journal and calls back with every good entry, in order.
+    /// Checks the whole journal and calls back with every valid entry, in order.
     ///
-    /// - Returns: the last good position, and the damage that follows it, if there is any.
-    /// - Throws: what the callback throws; ``PortError/Code/damaged`` where the file as a whole cannot be read.
+    /// - Returns: the last valid position, and the damage that follows it, if there is any.
+    /// - Throws: what the callback throws; ``PortError/Code/damaged`` if the file as a whole cannot be read.
     package func verify(_ body: (StoredEntry) throws -> Void = { _ in }) throws(PortError) -> JournalVerification {
         try read { database in
             do {
@@ -66,7 +66,7 @@ package final class OfflineJournal: Sendable {
 package struct JournalVerification: Hashable, Sendable {
     /// Every record up to here is what was written.
     package var lastGood: JournalPosition
-    /// The first place that is not; `nil` if the whole journal is good.
+    /// The first place that is not; `nil` if the whole journal is valid.
     package var damage: JournalDamage?
 
     package init(lastGood: JournalPosition, damage: JournalDamage?) {
@@ -75,11 +75,11 @@ package struct JournalVerification: Hashable, Sendable {
     }
 }
 
-/// Saves what is good of a damaged journal.
+/// Salvages the valid prefix of a damaged journal.
 package enum JournalRepair {
     /// Writes every record before the first damage to a new file: the stored bytes, one record a line, in order.
     ///
-    /// - Returns: how far the journal is good, and what is wrong after it.
+    /// - Returns: how far the journal is valid, and what is wrong after it.
     package static func exportGoodPrefix(
         from directory: StoreDirectory,
         to path: String

@@ -5,7 +5,7 @@ import Ports
 
 /// How far a transaction had come when it failed.
 enum TransactionPhase: Sendable {
-    /// Nothing was handed to the disk for good: the transaction is rolled back.
+    /// Nothing was made durable: the transaction is rolled back.
     case work
     /// The commit itself failed.
     case commit
@@ -42,7 +42,8 @@ extension PortError {
 
     private init(_ error: DatabaseError, in phase: TransactionPhase, of directory: StoreDirectory) {
         switch error.resultCode {
-        // The last page of a commit is written last, so a commit that found no room left no valid one (SQLite's WAL format).
+        // The last page of a commit is written last, so a commit that found no space left no valid one (SQLite's WAL
+        // format).
         case .SQLITE_FULL:
             self.init(
                 .unavailable,
@@ -76,7 +77,7 @@ extension PortError {
 }
 
 extension DatabaseError {
-    /// SQLite's own words and code, on one line.
+    /// SQLite's own message and code, on one line.
     var line: String { "\(message ?? "no message"), SQLite code \(extendedResultCode.rawValue)" }
 
     /// Whether the file, not the request, is at fault.

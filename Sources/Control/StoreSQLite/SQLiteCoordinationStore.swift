@@ -10,9 +10,9 @@ import Ports
 package actor SQLiteCoordinationStore: CoordinationStore {
     private enum Connection {
         case open(StoreConnection)
-        /// A commit failed half-way. The next operation opens the file again, and so learns what is really in it.
+        /// A commit failed midway. The next operation reopens the file to learn its actual contents.
         case inDoubt
-        /// Nothing more may be written.
+        /// All further writes are refused.
         case damaged(PortError)
         case closed
     }
@@ -48,7 +48,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         feed = SnapshotFeed(try connection.read { try SnapshotTables.load($0).snapshot })
     }
 
-    /// After a crash on a full disk, opening it needs room too.
+    /// After a crash on a full disk, opening it needs free space too.
     private static func open(
         _ directory: StoreDirectory,
         of controller: ControllerID,
@@ -60,7 +60,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         }
     }
 
-    /// Closes the file and lets go of the directory. Every later operation is refused.
+    /// Closes the file and releases the directory lock. Every later operation is refused.
     package func close() throws(PortError) {
         defer {
             connection = .closed
@@ -90,7 +90,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         }
     }
 
-    /// A full disk is to be found by day, and not by the record of a failover.
+    /// A full disk must be detected beforehand, not when a failover is being recorded.
     package nonisolated var upkeep: StoreUpkeep? { StoreUpkeep(failure: room.shortage) }
 
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
@@ -187,7 +187,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         return answer
     }
 
-    /// Runs one operation on the open file, and takes note of a failure that concerns all later ones.
+    /// Runs one operation on the open file, and records a failure that affects all later ones.
     private func attempt<Answer>(
         _ operation: (StoreConnection) throws(PortError) -> Answer
     ) throws(PortError) -> Answer {
@@ -219,8 +219,8 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         }
     }
 
-    /// Lets go of the file: what SQLite still believes of it must not be read as the truth. It is closed with the last
-    /// reference, so that nothing is left to do if closing fails here.
+    /// Drops the connection, because SQLite's cached view of the file can no longer be trusted. It closes with the last
+    /// reference, so a failure to close needs no handling here.
     private func doubt() {
         guard case .open(let open) = connection else { return }
         connection = .inDoubt
@@ -229,7 +229,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
 }
 
 extension SQLiteCoordinationStore: BackupSource {
-    /// One reading of the file: the head and the records are of one moment.
+    /// A single read transaction, so the head and the records are consistent.
     package func backup(after position: JournalPosition, at time: Timestamp) async throws(PortError) -> BackupPage {
         let (controller, places) = (self.controller, self.places)
         return try attempt { connection throws(PortError) in

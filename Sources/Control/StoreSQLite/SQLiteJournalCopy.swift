@@ -25,7 +25,7 @@ package actor SQLiteJournalCopy: JournalCopy {
         connection = try StoreConnection(directory, controller: controller, kind: .copy)
     }
 
-    /// Closes the file and lets go of the directory. Every later operation fails.
+    /// Closes the file and releases the directory lock. Every later operation fails.
     package func close() throws(PortError) {
         defer { lock = nil }
         try connection.close()

@@ -3,7 +3,7 @@ import GRDB
 import JournalFormat
 import Ports
 
-/// The store of a single controller that does not run, on its way into etcd. It holds the directory's lock.
+/// The store of a stopped single controller, being migrated to etcd. It holds the directory's lock.
 package final class SingleStore: Sendable {
     package let state: CoordinationState
     package let end: JournalChain

@@ -4,7 +4,7 @@ import GRDB
 import JournalFormat
 import Ports
 
-/// Reads and writes all that the rules look at, but for the opinions, which are kept in memory.
+/// Reads and writes all state that the rules depend on, except opinions, which are kept in memory.
 enum SnapshotTables {
     /// Makes the row of a new store. Its controller set is the controller alone.
     static func create(for controller: ControllerID, as kind: StoreContents, in database: Database) throws {
@@ -239,7 +239,7 @@ extension CoordinationState {
 }
 
 extension Duration {
-    /// Whole milliseconds that are not less: a stored lease term may be longer than what was granted, never shorter.
+    /// Rounded up to whole milliseconds: a stored lease term may be longer than what was granted, never shorter.
     fileprivate var millisecondsRoundedUp: Int64 {
         let whole = wholeMilliseconds
         return .milliseconds(whole) < self ? whole + 1 : whole

@@ -35,7 +35,7 @@ struct StoreConnection {
         }
     }
 
-    /// What the database of a locked directory is, without the time that checking it takes; `nil` if it is still empty.
+    /// The kind of database in a locked directory, without the slow integrity check; `nil` if it is still empty.
     static func contents(of directory: StoreDirectory) throws(PortError) -> StoreContents? {
         do {
             let queue = try DatabaseQueue(path: directory.database, configuration: configuration)
@@ -54,7 +54,7 @@ struct StoreConnection {
     /// Runs a transaction: all of it is on the disk when this returns, or nothing is.
     ///
     /// - Parameters:
-    ///   - makeRoom: makes room on a full disk, and returns whether there is some now: then it runs again.
+    ///   - makeRoom: frees space on a full disk, and returns whether it did; the transaction is then retried.
     ///   - body: reads and writes.
     /// - Returns: what the body returns.
     /// - Throws: why nothing was written, or that this is unknown.
@@ -159,12 +159,12 @@ struct StoreConnection {
 enum StoreContents: Sendable {
     /// All that a single controller knows.
     case store
-    /// A copy of the journal whose home is etcd, and nothing else.
+    /// A copy of the journal that is stored in etcd, and nothing else.
     case copy
 }
 
-/// A thread of its own for the store's actor: SQLite blocks while it waits for the disk, and the threads that all other
-/// tasks share must not wait with it.
+/// A dedicated thread for the store's actor: SQLite blocks on disk I/O, which must not stall the cooperative thread
+/// pool.
 final class StoreExecutor: SerialExecutor {
     private let queue = DispatchQueue(label: "holdfast.store")
 

@@ -27,7 +27,7 @@ package struct StoreDirectory: Hashable, Sendable, CustomStringConvertible {
             .contains { $0.contains("FLOCK") && $0.contains(":\(status.st_ino) ") }
     }
 
-    /// Tells this directory from each copy of it on the same running host; `nil` if it is missing.
+    /// Distinguishes this directory from any copy of it on the same running host; `nil` if it is missing.
     package var fileNumber: String? {
         var status = stat()
         return stat(path, &status) == 0 ? "\(status.st_dev)-\(status.st_ino)" : nil
@@ -60,7 +60,7 @@ package struct StoreDirectory: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// Gives files of the directory to the owner of the directory.
+    /// Changes the owner of files in the directory to the directory's owner.
     func giveToItsOwner(_ files: String...) throws(PortError) {
         var status = stat()
         guard stat(path, &status) == 0 else { throw Self.systemError("cannot look at \(path)") }
@@ -92,7 +92,7 @@ package struct StoreDirectory: Hashable, Sendable, CustomStringConvertible {
 
 /// An exclusive hold on a data directory, for as long as it is referenced (safety contract, 3.1 rule 6).
 ///
-/// The kernel lets go of it when the process ends, however it ends.
+/// The kernel releases it however the process exits.
 final class DirectoryLock: Sendable {
     private let file: CInt
 
@@ -112,7 +112,7 @@ final class DirectoryLock: Sendable {
     }
 
     deinit {
-        // Said aloud: a child of this process that was just forked has the descriptor until it runs its own program.
+        // Unlock explicitly: a freshly forked child shares the descriptor until it calls exec.
         flock(file, LOCK_UN)
         close(file)
     }
@@ -123,7 +123,7 @@ final class DirectoryLock: Sendable {
         return PortError(.unavailable, "the data directory \(directory) is in use by \(holder): stop that one first")
     }
 
-    /// The process that has written its number into the file.
+    /// The process ID written in the lock file.
     private static func holder(_ file: CInt) -> String? {
         let saved = errno
         defer { errno = saved }
@@ -134,11 +134,11 @@ final class DirectoryLock: Sendable {
     }
 }
 
-/// Room on the disk of a store that nothing else can take: a full disk must not keep a failover from being recorded.
+/// Reserved disk space for a store: a full disk must not prevent a failover from being recorded.
 final class StoreSpace: Sendable {
     private let directory: StoreDirectory
     private let watch = Mutex(ResourceTracker())
-    /// The store lives on this room: what is free now is no good news.
+    /// Whether the store is using the reserve, in which case free space does not mean that the disk has recovered.
     private let isInUse = Mutex(false)
 
     init(in directory: StoreDirectory) {
@@ -148,7 +148,7 @@ final class StoreSpace: Sendable {
 
     private var path: String { directory.path + "/reserve" }
 
-    /// Sets the room aside, unless it is there already, or would itself fill the disk.
+    /// Allocates the reserve, unless it already exists or would itself fill the disk.
     func keep() {
         var status = stat()
         guard stat(path, &status) != 0, let free = DiskSpace(at: directory.path)?.free, free >= 2 * Self.size else {
@@ -164,14 +164,14 @@ final class StoreSpace: Sendable {
         isInUse.withLock { $0 = false }
     }
 
-    /// Gives the room to the store. Returns whether there was any.
+    /// Releases the reserve to the store. Returns whether there was one.
     func use() -> Bool {
         guard unlink(path) == 0 else { return false }
         isInUse.withLock { $0 = true }
         return true
     }
 
-    /// Why people have to make room on the disk; `nil` while there is enough.
+    /// Why operators must free disk space; `nil` while there is enough.
     var shortage: String? {
         let disk = HostResource.disks(of: [(directory.path, "no failover can be recorded, and none begins")])
         if let found = watch.withLock({ $0.shortages(of: disk) }).first { return "\(found.subject): \(found.text)" }
@@ -179,6 +179,6 @@ final class StoreSpace: Sendable {
         return "the disk of \(directory) was full, and the store lives on the last \(Self.size >> 20) MB: make room"
     }
 
-    /// The records of hundreds of failovers.
+    /// Enough for the records of hundreds of failovers.
     private static let size: UInt64 = 8 << 20
 }

@@ -6,15 +6,15 @@ import Ports
 
 /// Fills a data directory from a backup, as the store of a single controller or as a controller's copy of etcd's journal.
 ///
-/// What was there is moved aside, never deleted. The new database gets its name when it is whole and on the disk, so that an
-/// interrupted restore has changed nothing, and is repeated.
+/// What was there is moved aside, never deleted. The new database gets its final name once it is complete and durable,
+/// so that an interrupted restore has changed nothing, and is repeated.
 package enum StoreRestore {
     /// - Parameters:
     ///   - directory: whose controller does not run; it may be new.
     ///   - controller: whose directory it is.
     ///   - journal: with the record of the restore at its end.
     ///   - isCopy: whether etcd has the rest of the state.
-    /// - Returns: where the database went that was there; `nil` if there was none.
+    /// - Returns: where the previous database was moved; `nil` if there was none.
     /// - Throws: ``PortError/Code/unavailable`` while a controller runs on the directory.
     package static func fill(
         _ directory: StoreDirectory,
@@ -81,7 +81,7 @@ package enum StoreRestore {
         } catch {
             throw PortError(.unavailable, "cannot put the restored store into \(path): \(error.systemReason)")
         }
-        // The person who restores is often root, and the controller runs as another user.
+        // Restores are often run as root, while the controller runs as another user.
         try directory.giveToItsOwner(directory.database, directory.lock)
         try StoreDirectory.synchronize(path)
         return aside
@@ -96,7 +96,7 @@ package enum StoreRestore {
     }
 }
 
-/// Seeds a controller's copy of the journal with what another controller's was exported to.
+/// Seeds a controller's copy of the journal from another controller's export.
 package enum JournalImport {
     /// Adds every record of an export that the copy lacks: one record a line, in order, from the first.
     ///

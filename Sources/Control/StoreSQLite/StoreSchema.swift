@@ -19,7 +19,7 @@ enum StoreSchema {
         return migrator
     }
 
-    /// The last grants of a process that stopped by plan (safety contract, 3.1 rule 6): a JSON document.
+    /// The last grants of a process that shut down gracefully (safety contract, 3.1 rule 6): a JSON document.
     private static let handOver = "ALTER TABLE store ADD COLUMN hand_over BLOB;"
 
     /// Whether etcd has the rest of the state, and this file only the journal.
@@ -150,12 +150,12 @@ enum StoreSchema {
         """
 }
 
-/// SQLite counts with signed numbers. One beyond them would be negative, and the schema refuses that.
+/// SQLite integers are signed. A larger value would turn negative, which the schema rejects.
 extension Counter {
     var stored: Int64 { Int64(bitPattern: rawValue) }
 }
 
-/// Reads columns without trusting them: GRDB's own subscripts stop the process at a value of another type.
+/// Reads columns without trusting them: GRDB's own subscripts trap on a value of another type.
 extension Row {
     func value<Value: DatabaseValueConvertible>(_ column: String, as type: Value.Type) throws -> Value {
         guard let value = try optionalValue(column, as: type) else { throw unreadable(column) }

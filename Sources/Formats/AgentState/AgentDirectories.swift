@@ -15,21 +15,21 @@ package struct AgentDirectories: Hashable, Sendable {
         self.runtime = runtime
     }
 
-    /// Whether an agent works in them now. Unlike an agent that starts, this takes no lock.
+    /// Whether an agent is using them. Unlike a starting agent, this takes no lock.
     package var areInUse: Bool {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: runtime)) ?? []
         return names.contains { $0.hasPrefix(Self.processPrefix) && ProcessLock.isHeldByAnother("\(runtime)/\($0)") }
     }
 
-    /// The definitions of the fences in force, for a process that closes them later. No disk may hold that up after the death of an
-    /// agent; one that boots needs them from a disk.
+    /// The active fence definitions, for a process that closes the fences later. After an agent dies, no disk may delay
+    /// that; at boot they must come from disk.
     package func fencesFile(atBoot isAtBoot: Bool) -> String { "\(isAtBoot ? state : runtime)/fences.json" }
 
     /// Process number, and highest epochs and terms.
     var seenFile: String { "\(state)/guardian.json" }
-    /// Locked by the agent as long as it lives, so that only one runs at a time.
+    /// Locked by the agent for its lifetime, so that only one runs at a time.
     var agentLock: String { "\(runtime)/agent.lock" }
-    /// Locked by one agent process as long as it lives, so that readers of its leases know that it does.
+    /// Locked by one agent process for its lifetime, so that readers of its leases know that it is alive.
     package func processLock(_ process: ProcessNumber) -> String { "\(runtime)/\(Self.processPrefix)\(process).lock" }
     /// The lease on an application.
     package func leaseFile(_ application: ApplicationID) -> String { "\(runtime)/\(application)\(Self.leaseSuffix)" }

@@ -1,7 +1,7 @@
 import Domain
 import Ports
 
-/// On whose behalf a command runs, from the environment of a hook.
+/// The context in which a command runs, from the environment of a hook.
 package struct HookOrigin: Hashable, Sendable {
     package var execution: ExecutionID
     package var application: ApplicationID
@@ -11,7 +11,7 @@ package struct HookOrigin: Hashable, Sendable {
     /// Whether an operator has given up the active region, and has an old primary take writes again.
     package var isRollback: Bool
 
-    /// `nil` where a person runs it by hand.
+    /// `nil` if an operator runs it by hand.
     package init?(_ environment: [String: String]) {
         guard let execution = environment["HOLDFAST_EXECUTION"], let application = environment["HOLDFAST_APPLICATION"],
             let epoch = environment["HOLDFAST_EPOCH"].flatMap({ UInt64($0) })
@@ -24,7 +24,7 @@ package struct HookOrigin: Hashable, Sendable {
             environment["HOLDFAST_SOURCE"] != nil && environment["HOLDFAST_SOURCE"] == environment["HOLDFAST_TARGET"]
     }
 
-    /// - Throws: ``PortError/Code/rejected`` where another epoch has begun since the order.
+    /// - Throws: ``PortError/Code/rejected`` if another epoch has begun since the request.
     package func requireCurrentEpoch(in directories: AgentDirectories) throws(PortError) {
         let newest = try HighestSeenFile.epoch(of: application, in: directories)
         guard newest <= epoch else {

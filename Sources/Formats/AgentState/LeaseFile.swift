@@ -5,7 +5,7 @@ import Host
 import Ports
 import Synchronization
 
-/// The file that leaves one application's lease to a successor.
+/// The file that passes one application's lease to a successor.
 ///
 /// The process that closes a dead agent's fence (``OrphanedFences``) and the successor that takes it over exclude each
 /// other by a lock. From the successor's first record on, the fence is its own.
@@ -64,7 +64,7 @@ final class LeaseFile: Sendable {
         do throws(PortError) {
             try SealedFile.write(LeaseRecord(boot: boot, process: process, lease: lease), to: path)
         } catch {
-            // No record leaves no lease either, and needs no room.
+            // A missing record also means no lease, and needs no disk space.
             guard lease == nil, unlink(path) == 0 || errno == ENOENT else { throw error }
             isRecorded = false
         }
@@ -100,6 +100,6 @@ package struct LeaseRecord: Sendable, Codable {
             .compactMap { try? read("\(directory)/\($0)") }
     }
 
-    /// When the lease ends: when a majority of the controller set no longer grants it. Long past if there is none.
+    /// When the lease expires: when a majority of the controller set no longer grants it. Long past if there is none.
     package var end: Instant { lease.flatMap { $0.controllerSet.end(of: $0.deadlines) } ?? .boot }
 }

@@ -4,7 +4,7 @@ import Host
 import Ports
 import Synchronization
 
-/// The state of a guardian in files: what must survive a reboot in the state directory, live leases in the runtime
+/// The state of a lease holder in files: what must survive a reboot in the state directory, live leases in the runtime
 /// directory.
 ///
 /// It also ensures that only one agent at a time uses the directories. With an application's first ``saveLeaseForSuccessor(_:of:)``
@@ -52,7 +52,7 @@ package final class LeaseStateFiles: LeaseStateStore {
     }
 }
 
-/// The state of a guardian that survives reboots, and the locks that show that its agent lives.
+/// The state of a lease holder that survives reboots, and the locks that show that its agent is alive.
 final class HighestSeenFile: Sendable {
     private struct Contents: Codable {
         var process: ProcessNumber
@@ -162,7 +162,7 @@ final class HighestSeenFile: Sendable {
         return lock
     }
 
-    /// A killed predecessor may need a moment to vanish.
+    /// A killed predecessor may need a moment to exit.
     private static let longestGoodbye = Duration.seconds(1)
 }
 

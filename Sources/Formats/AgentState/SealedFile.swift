@@ -6,7 +6,8 @@ import Ports
 
 /// A small JSON file with its digest in the second line, so that damage is noticed and never mistaken for a value.
 ///
-/// Blanks after the JSON keep it at one size. So it can be written on a full disk, which must not end the writes of a healthy region.
+/// Padding keeps its size constant, so it can be rewritten on a full disk, which must not stop a healthy region's
+/// writes.
 enum SealedFile {
     /// - Throws: ``PortError/Code/unavailable`` when it could not be written; the old file then remains.
     static func write(_ value: some Encodable, to path: String) throws(PortError) {
@@ -25,7 +26,7 @@ enum SealedFile {
 
     /// Two line ends, and 64 digits between them.
     private static let sealLength = 66
-    /// On every file system a smaller file needs as much.
+    /// A smaller file takes as much space on every file system.
     private static let pageSize = 4096
 
     /// - Returns: the value; `nil` if there is no such file.

@@ -20,7 +20,7 @@ package struct CertificateSection: Hashable, Sendable, Codable {
 package struct CertificateFiles: Hashable, Sendable {
     package var certificate: ConfiguredPath
     package var key: ConfiguredPath
-    /// The cluster's own authority.
+    /// The cluster's own CA.
     package var trust: ConfiguredPath
     package var revocationList: ConfiguredPath?
 }
@@ -35,12 +35,12 @@ extension CertificateFiles {
         key = section?.key ?? ConfiguredPath("\(program).key", beside: file)
         trust = section?.trust ?? ConfiguredPath("ca.crt", beside: file)
         let usualList = ConfiguredPath("ca.crl", beside: file)
-        // A file that names its authority has always said itself whether there is a list of it.
+        // A configuration that names its CA explicitly has always had to name its revocation list too.
         let hasUsualList = section?.trust == nil && usualList.exists
         revocationList = section?.revocationList ?? (hasUsualList ? usualList : nil)
     }
 
-    /// Both sides show certificates of the cluster's own authority.
+    /// Both sides show certificates of the cluster's own CA.
     package var mutualTLS: TLSConfiguration {
         .mutual(
             identity: TLSConfiguration.Identity(certificateFile: certificate.path, keyFile: key.path),
@@ -76,10 +76,10 @@ extension CertificateFiles {
     ///
     /// - Parameters:
     ///   - id: what the configuration says of it; likewise the others.
-    ///   - region: `nil` where the configuration does not say it.
+    ///   - region: `nil` if the configuration does not say it.
     ///   - cluster: the name of its cluster.
     /// - Returns: it.
-    /// - Throws: ``PortError/Code/rejected`` where the two do not agree, and for a file that has no certificate.
+    /// - Throws: ``PortError/Code/rejected`` if the two do not agree, and for a file that has no certificate.
     package func agent(_ id: AgentID?, of region: RegionID?, in cluster: String?) throws(PortError) -> CertifiedAgent {
         let (certifiedCluster, holder) = try holder
         guard case .agent(let certifiedRegion, let certifiedID) = holder else {

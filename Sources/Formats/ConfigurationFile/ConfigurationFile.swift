@@ -41,7 +41,7 @@ package enum ConfigurationFile {
         return PortError(error.code, "\(path):\(line): error: \(error.message)")
     }
 
-    /// The line of the key with which the message begins, or of the nearest one around it that is there.
+    /// The line of the key with which the message begins, or of its nearest existing ancestor.
     private static func line(of message: Substring, in section: Tree) -> Int? {
         // Names may have dots in them.
         let named = (section.entries ?? []).filter { entry in
@@ -51,11 +51,11 @@ package enum ConfigurationFile {
         return line(of: message.dropFirst(entry.key.count + 1), in: entry.value) ?? entry.keyPlace.line
     }
 
-    /// What stands in a file; an empty one has nothing.
+    /// The parsed contents of a file; empty for an empty file.
     private static func tree(of path: String) throws(PortError) -> Tree {
         let text = try text(of: path)
         do throws(YAMLSyntaxError) {
-            // As earlier versions did.
+            // Tags are ignored, for compatibility with earlier versions.
             return try Tree(yaml: text, ignoresTags: true) ?? Tree(content: .scalar("", isQuoted: false), place: .start)
         } catch {
             throw PortError(.rejected, "\(path):\(error.place): error: \(error.message)")
@@ -75,7 +75,7 @@ package enum ConfigurationFile {
         return text
     }
 
-    /// Real configurations have a page.
+    /// Real configurations are about a page long.
     private static let longestFile = 1 << 20
 }
 
@@ -115,7 +115,7 @@ extension DecodingError {
         }
     }
 
-    /// What is wrong where the missing key is there in another spelling.
+    /// The error for a missing key that is present under another spelling.
     private static func misspelling(of key: any CodingKey, _ section: [any CodingKey], in file: Tree) -> String? {
         let written = find(section, in: file).part?.entries?.first { entry in
             entry.key.likelyName(among: [key.stringValue]) != nil
@@ -146,7 +146,7 @@ extension DecodingError {
     /// The line of a key, counted from 1. For a missing key it is the line of its section.
     private static func place(of keys: [any CodingKey], in file: Tree) -> Int { find(keys, in: file).line }
 
-    /// The same with what stands there; nothing for a missing key.
+    /// The same, with the value; no value for a missing key.
     private static func find(_ keys: [any CodingKey], in file: Tree) -> (line: Int, part: Tree?) {
         var (line, part) = (1, file)
         for key in keys {

@@ -3,10 +3,9 @@ import FoundationEssentials
 import Glibc
 import YAML
 
-/// A path as people write it in a configuration: a relative one starts at the directory of that file, wherever the program was
-/// started.
+/// A path in a configuration: a relative one starts at the directory of that file, wherever the program was started.
 package struct ConfiguredPath: Hashable, Sendable, Codable, CustomStringConvertible {
-    /// Where it leads.
+    /// The resolved path.
     package var path: String
 
     package init(_ path: String) { self.path = path }
@@ -45,7 +44,7 @@ package struct ConfiguredPath: Hashable, Sendable, Codable, CustomStringConverti
         directory.map { [$0: directory(of: path)] } ?? [:]
     }
 
-    /// From the root on: what reads the path may have been started elsewhere, as hooks are.
+    /// An absolute path: its reader may run in another working directory, as hooks do.
     private static func directory(of file: String) -> String {
         let path = file.hasPrefix("/") ? file : URL(filePath: file).path
         return path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
@@ -54,8 +53,8 @@ package struct ConfiguredPath: Hashable, Sendable, Codable, CustomStringConverti
     private static let directory = CodingUserInfoKey(rawValue: "holdfast.directory")
 }
 
-/// A program and its arguments as people write them in a configuration. The program is a path as any other there, or, without a slash, a
-/// name that is looked for in `PATH`.
+/// A program and its arguments in a configuration. The program is resolved like any other path there or, without a
+/// slash, looked up in `PATH`.
 package struct ConfiguredCommand: Hashable, Sendable, Codable, ExpressibleByArrayLiteral {
     package var words: [String]
 
@@ -78,7 +77,7 @@ package struct ConfiguredCommand: Hashable, Sendable, Codable, ExpressibleByArra
     package func encode(to encoder: any Encoder) throws { try words.encode(to: encoder) }
 }
 
-/// A duration as people write it in a configuration: `500ms`, `2s`, `1h30m`.
+/// A duration in a configuration: `500ms`, `2s`, `1h30m`.
 package struct ConfiguredDuration: Hashable, Sendable, Codable {
     package var value: Duration
 
@@ -102,7 +101,7 @@ package struct ConfiguredDuration: Hashable, Sendable, Codable {
     }
 }
 
-/// One of a few words of a configuration; any other is refused with a message that lists them.
+/// An enumerated configuration value; any other is rejected with a message that lists the choices.
 package protocol ConfiguredChoice: RawRepresentable, CaseIterable, Codable where RawValue == String {}
 
 extension ConfiguredChoice {
@@ -121,7 +120,7 @@ extension ConfiguredChoice {
 
 /// A value that has a file of its own, such as a password or a connection string.
 package enum SavedValue {
-    /// As people meant it: editors end the line, and those of Windows put a mark before it or write UTF-16.
+    /// The value without editor artefacts: a trailing newline or, on Windows, a byte-order mark or UTF-16 encoding.
     package static func text(of file: some Collection<UInt8>) -> String {
         var text = (YAMLText.decode(file) ?? String(decoding: file, as: UTF8.self))[...]
         while text.last?.isNewline == true { text.removeLast() }

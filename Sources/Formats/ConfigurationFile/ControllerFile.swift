@@ -1,16 +1,16 @@
 import Domain
 import Ports
 
-/// Who a controller is and where it keeps its data, by controller.yaml and, where that is silent, by its certificate. Programs
-/// that work in the controller's place need it too.
+/// A controller's identity and data directory, from controller.yaml or, by default, its certificate. Programs that work
+/// in the controller's place need it too.
 package struct ControllerFile: Sendable {
-    /// The keys of the file that say it.
+    /// The relevant keys of the file.
     package struct Section: Codable, Sendable {
         var cluster: String?
         var id: ControllerID?
         var dataDirectory: ConfiguredPath?
         var tls: CertificateSection?
-        /// Where three or five controllers meet; a single one keeps everything in its data directory.
+        /// The shared store of three or five controllers; a single one keeps everything in its data directory.
         var etcd: EtcdSection?
 
         private enum CodingKeys: String, CodingKey {
@@ -34,7 +34,7 @@ package struct ControllerFile: Sendable {
     /// - Parameters:
     ///   - section: what the file says.
     ///   - path: the file.
-    /// - Throws: ``PortError/Code/rejected`` where the certificate is needed and does not help.
+    /// - Throws: ``PortError/Code/rejected`` if the certificate is needed and does not help.
     package init(_ section: Section, in path: String) throws(PortError) {
         tls = CertificateFiles(section.tls, of: "controller", beside: path)
         if let cluster = section.cluster, let id = section.id {
@@ -57,7 +57,7 @@ package struct ControllerFile: Sendable {
 package struct EtcdSection: Hashable, Sendable, Codable {
     /// URLs of its members, the nearest first.
     package var endpoints: [String]
-    /// The authorities that its certificates come from; the system's without.
+    /// The CAs that its certificates come from; the system's without.
     package var trust: ConfiguredPath?
     package var certificate: ConfiguredPath?
     package var key: ConfiguredPath?
@@ -65,7 +65,7 @@ package struct EtcdSection: Hashable, Sendable, Codable {
     package var passwordFile: ConfiguredPath?
     /// The controllers of a cluster that does not exist yet. Later, the set is changed by command only.
     package var initialControllers: [ControllerID]?
-    /// After how long without a sign of life another controller takes the leadership.
+    /// After how long without a heartbeat another controller takes the leadership.
     package var leaderSilence: ConfiguredDuration?
 
     private enum CodingKeys: String, CodingKey {

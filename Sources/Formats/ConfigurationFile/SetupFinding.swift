@@ -4,25 +4,25 @@ import Glibc
 import Ports
 import TLS
 
-/// What `--check` has found out about one thing that a configuration names.
+/// A `--check` result for one item in a configuration.
 package struct SetupFinding: Hashable, Sendable, CustomStringConvertible {
     package enum Verdict: String, Sendable {
         case ok
-        /// It works, but not as well or as long as people expect.
+        /// It works, but not as well or as long as expected.
         case warning
         /// The program would not start, or could not do what this is for.
         case error
     }
 
     package var verdict: Verdict
-    /// One line: the thing, how it is, and the fix.
+    /// One line: the item, its state, and the fix.
     package var message: String
 
     package static func ok(_ message: String) -> SetupFinding { SetupFinding(verdict: .ok, message: message) }
     package static func warning(_ message: String) -> SetupFinding { SetupFinding(verdict: .warning, message: message) }
     package static func error(_ message: String) -> SetupFinding { SetupFinding(verdict: .error, message: message) }
 
-    /// With the verdicts in a column of their own.
+    /// Formatted with the verdict in its own column.
     package var description: String {
         verdict.rawValue + String(repeating: " ", count: 9 - verdict.rawValue.count) + message
     }
@@ -33,7 +33,7 @@ package struct SetupReport {
     package private(set) var hasErrors = false
     private let path: String
 
-    /// - Parameter path: the configuration file, for the places of mistakes in it.
+    /// - Parameter path: the configuration file, for locating errors in it.
     package init(of path: String) { self.path = path }
 
     package mutating func add(_ findings: SetupFinding...) { add(findings) }
@@ -56,9 +56,9 @@ package struct SetupReport {
     }
 }
 
-// What a program needs of its host, looked at with the rights of this process. Nothing is changed.
+// Checks a program's host requirements, with the privileges of this process. Nothing is changed.
 extension SetupFinding {
-    /// Whether people who are not to may change the configuration.
+    /// Whether unauthorised users can modify the configuration.
     package static func configuration(_ path: String) -> SetupFinding {
         var status = stat()
         guard stat(path, &status) == 0, status.st_mode & 0o002 != 0 || status.st_mode & 0o020 != 0 && status.st_gid != 0
@@ -106,7 +106,7 @@ extension SetupFinding {
     ///   - key: its key in the configuration.
     ///   - address: the address.
     ///   - program: the one that runs by the same configuration now.
-    ///   - requireFree: fails with ``PortError/Code/conditionFailed`` where a program listens there.
+    ///   - requireFree: fails with ``PortError/Code/conditionFailed`` if a program listens there.
     /// - Returns: that, or why not.
     package static func address(
         _ key: String,
@@ -157,7 +157,7 @@ extension CertificateFiles {
         if let end = context.certificate?.notAfter, end < now {
             return (nil, [.error("\(certificate) ended on \(end): \(renewal)")])
         }
-        // Peers have the same authority and, as far as people have copied it, the same list.
+        // Peers have the same CA and, if operators have distributed it, the same revocation list.
         do throws(TLSError) { _ = try CertificateProof.prove(context, to: context) } catch {
             return (nil, [.error("\(certificate): \(error.message)")])
         }

@@ -33,8 +33,8 @@ struct UnknownKey: Hashable {
     }
 }
 
-/// The keys that a section can have, with those of the sections below it: all that its value names when it is encoded, also where it
-/// has nothing to say.
+/// The valid keys of a section and its subsections: all that its value names when encoded, including those with `nil`
+/// values.
 final class KnownKeys: Encoder {
     private(set) var sections: [(name: String, keys: KnownKeys)] = []
     let codingPath: [any CodingKey] = []
@@ -75,7 +75,7 @@ private struct Section<Key: CodingKey>: KeyedEncodingContainerProtocol {
         if let value { try encode(value, forKey: key) } else { encodeNil(forKey: key) }
     }
 
-    // The standard library has one of these for each type, which passes over what is missing.
+    // The standard library has one of these for each type, which skips `nil` values.
     func encodeIfPresent(_ value: (some Encodable)?, forKey key: Key) throws { try add(value, key) }
     func encodeIfPresent(_ value: Bool?, forKey key: Key) throws { try add(value, key) }
     func encodeIfPresent(_ value: String?, forKey key: Key) throws { try add(value, key) }
@@ -105,7 +105,7 @@ private struct Section<Key: CodingKey>: KeyedEncodingContainerProtocol {
     func superEncoder(forKey key: Key) -> any Encoder { keys.add(key.stringValue) }
 }
 
-/// What has no keys.
+/// Values without keys.
 private struct Values: UnkeyedEncodingContainer, SingleValueEncodingContainer {
     let codingPath: [any CodingKey] = []
     var count: Int { 0 }

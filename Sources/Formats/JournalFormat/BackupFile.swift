@@ -3,8 +3,8 @@ import Domain
 import Foundation
 import Ports
 
-/// A backup of the control plane in one file of lines, which proves itself without any controller: what the state was, every
-/// record of the journal as it was stored, and a seal over both.
+/// A control plane backup in one line-oriented file that can be verified without a controller: the state, every journal
+/// record as stored, and a checksum over both.
 package enum BackupFile {
     /// The first line.
     package struct Header: Codable, Hashable, Sendable {
@@ -34,7 +34,7 @@ package enum BackupFile {
     /// Reads a backup, or what `holdfast journal export` has made, and calls back with every record, in order.
     ///
     /// - Returns: the header, which an export has not, and the end of the chain.
-    /// - Throws: what the callback throws; ``PortError/Code/damaged`` where the file is not what was written.
+    /// - Throws: what the callback throws; ``PortError/Code/damaged`` if the file is not what was written.
     package static func read(
         _ path: String,
         _ body: (StoredEntry) throws(PortError) -> Void
@@ -75,7 +75,7 @@ package enum BackupFile {
         }
     }
 
-    /// Writes a backup piece by piece. The file has its name when it is whole and on the disk.
+    /// Writes a backup incrementally. The file gets its final name once it is complete and durable.
     package struct Writer {
         private let path: String
         private let file: FileHandle

@@ -17,7 +17,7 @@ package struct BackupRotation: Sendable {
         self.cluster = cluster
     }
 
-    /// Takes a backup if the journal has grown. An old one goes only when the new one is whole.
+    /// Takes a backup if the journal has grown. An old one is deleted only once the new one is complete.
     package mutating func renew(from source: any BackupSource, at time: Timestamp) async throws(PortError) {
         var page = try await source.backup(after: 0, at: time)
         let head = page.head
@@ -42,7 +42,7 @@ package struct BackupRotation: Sendable {
         try files(removeOld)
     }
 
-    /// Files with other names are people's own.
+    /// Files with other names belong to operators.
     private func removeOld(_ files: FileManager) throws {
         var days: [Substring] = []
         for name in try files.contentsOfDirectory(atPath: directory).sorted(by: >) {

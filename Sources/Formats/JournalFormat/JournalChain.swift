@@ -55,7 +55,7 @@ package struct JournalChain: Hashable, Sendable {
 
 /// The first place at which a journal is not what was written.
 package struct JournalDamage: Error, Hashable, Sendable, CustomStringConvertible {
-    /// The first position that is not good. Every record before it is.
+    /// The first position that is invalid. Every record before it is valid.
     package var position: JournalPosition
     /// The fault of the record.
     package var reason: String

@@ -8,7 +8,7 @@ package enum JournalCodec {
         try encode(record, as: "record \(record.position)")
     }
 
-    /// Reads a stored record. Fields that this version does not know are passed over.
+    /// Reads a stored record. Fields that this version does not know are skipped.
     package static func decode(_ entry: StoredEntry) throws(JournalFormatError) -> JournalRecord {
         let record: JournalRecord
         do {
@@ -113,7 +113,7 @@ private struct EventKind: Decodable {
 /// Why a record cannot be turned into bytes, or bytes into a record.
 package struct JournalFormatError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Code: String, Hashable, Sendable {
-        /// The record holds what JSON cannot say.
+        /// The record holds what JSON cannot represent.
         case notEncodable
         /// A newer version of Holdfast wrote it.
         case newerVersion
@@ -122,7 +122,7 @@ package struct JournalFormatError: Error, Hashable, Sendable, CustomStringConver
     }
 
     package let code: Code
-    /// One line for people.
+    /// A one-line error message.
     package let message: String
 
     package init(_ code: Code, _ message: String) {

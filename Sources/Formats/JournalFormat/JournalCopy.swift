@@ -6,13 +6,13 @@ import Ports
 ///
 /// It holds the entries as they were first stored. Nothing gets in that does not follow by the hash chain.
 package protocol JournalCopy: Sendable {
-    /// Where it is kept, for people.
+    /// Its location, for messages.
     var place: String { get }
 
-    /// How far it goes.
+    /// The end of the copy.
     func end() async throws(PortError) -> JournalChain
 
-    /// Adds what follows; entries that it has already are passed over.
+    /// Adds what follows; entries that it has already are skipped.
     ///
     /// - Throws: ``PortError/Code/damaged`` for an entry that does not follow, and nothing is added.
     func append(_ entries: [StoredEntry]) async throws(PortError)

@@ -38,7 +38,7 @@ package struct RestoredJournal: Sendable {
         return set.outgoing ?? set.members
     }
 
-    /// Goes on from the backup.
+    /// Continues from the backup.
     package mutating func restore(
         _ restoration: Restoration,
         at time: Timestamp,
@@ -54,7 +54,7 @@ package struct RestoredJournal: Sendable {
         }
     }
 
-    /// Goes on from the backup as it was done elsewhere: with the very record.
+    /// Joins a restore that was done elsewhere, using its exact record.
     ///
     /// - Returns: whether the record is of a restore, and of this backup.
     package mutating func join(_ entry: StoredEntry) -> Bool {

@@ -22,7 +22,7 @@ final class PlanReader {
         )
     }
 
-    /// Remembers where everything in a tree stands, under its path.
+    /// Records the source location of every node under its path.
     func remember(_ tree: Tree, at path: PlanPath, keyPlace: TextPlace? = nil) {
         switch tree.content {
         case .scalar: places.set(path, at: tree.place)
@@ -58,7 +58,8 @@ extension Tree {
         }
     }
 
-    /// What to do about a key that YAML takes for a text, because its value follows the colon at once; `nil` for other texts.
+    /// What to do about a key that YAML parses as a string, because its value follows the colon at once; `nil` for
+    /// other strings.
     var missingSpace: String? {
         guard case .scalar(let text, isQuoted: false) = content,
             let match = text.prefixMatch(of: /([\w-]+):(?!\/\/)(\S+)/)
@@ -66,7 +67,7 @@ extension Tree {
         return "write a space after the colon: \(match.1): \(match.2)"
     }
 
-    /// Several words of the plan language in one text, with commas between them, as people write a short list.
+    /// Keywords of the plan language, written as one comma-separated string.
     var words: [Tree] {
         guard case .scalar(let text, isQuoted: false) = content, text.contains(",") else { return [self] }
         return text.split { ", ".contains($0) }.map { word in
@@ -81,7 +82,7 @@ struct PlanPart {
     let path: PlanPath
     let reader: PlanReader
 
-    /// What stands under the key, if there is a table that has it.
+    /// The value under the key, if this is a table that has it.
     subscript(key: String) -> PlanPart? {
         guard case .table(let entries) = tree.content else { return nil }
         return entries.first { $0.key == key }.map(value)
@@ -91,7 +92,7 @@ struct PlanPart {
         PlanPart(tree: entry.value, path: path[entry.key], reader: reader)
     }
 
-    /// What stands in the list; one value stands for a list of itself.
+    /// The list's items; a single value counts as a list of one.
     var items: [PlanPart] {
         guard case .list(let items) = tree.content else { return [self] }
         return items.enumerated().map { PlanPart(tree: $1, path: path[$0], reader: reader) }
@@ -113,7 +114,7 @@ struct PlanPart {
         return nil
     }
 
-    /// What to do about a missing key that stands outside this part, further left; `nil` if there is none.
+    /// The fix for a missing key that appears outside this part, indented less; `nil` if there is none.
     func indentation(of key: String) -> String? {
         sequence(first: path, next: \.parent).dropFirst().lazy.compactMap { reader.places[$0[key]] }.first
             .map { "indent the one in line \($0.line) more, so that it belongs here" }
@@ -126,8 +127,9 @@ struct PlanPart {
 }
 
 extension Parameter {
-    /// What a tree says, typed as YAML 1.2's core schema has it, with one difference: a number is what reads back exactly as
-    /// it was written. So `1.10`, `007` and numbers too long for a `Double` stay the texts that they most likely are.
+    /// A tree's value, typed as YAML 1.2's core schema has it, with one difference: a number is what reads back exactly
+    /// as it was written. So `1.10`, `007` and numbers too long for a `Double` stay the strings that they most likely
+    /// are.
     init(_ tree: Tree) {
         switch tree.content {
         case .scalar(let text, let isQuoted): self = isQuoted ? .text(text) : Self.plain(text)

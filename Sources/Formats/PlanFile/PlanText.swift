@@ -1,6 +1,6 @@
 import Domain
 
-/// A normalised plan as YAML, for people to read and to compare line by line: defaults written out, always in one order.
+/// A normalised plan as YAML, for reading and diffing: defaults written out, always in one order.
 ///
 /// Reading the text again gives the same plan.
 package enum PlanText {
@@ -11,7 +11,7 @@ package enum PlanText {
 
 /// A YAML document to be written.
 indirect enum Outline {
-    /// As it stands in the file.
+    /// Written verbatim.
     case raw(String)
     case list([Outline])
     case table([(key: String, value: Outline)])
@@ -62,7 +62,7 @@ indirect enum Outline {
     }
 }
 
-/// Texts as YAML writes them.
+/// Formats strings as YAML scalars.
 enum YAMLScalar {
     /// The text, in double quotes wherever a reader could take it for something else than this very text.
     static func text(_ text: String) -> String {

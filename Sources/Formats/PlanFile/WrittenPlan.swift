@@ -2,9 +2,9 @@ import Domain
 import Ports
 import YAML
 
-/// A plan as people keep it: some of its texts may stand in files beside it, as `text: {file: outage.txt}`.
+/// A plan as operators write it: some of its texts may be in separate files, as `text: {file: outage.txt}`.
 ///
-/// Controllers have no such files. They get ``source``, which is whole in itself.
+/// Controllers have no such files. They get ``source``, which is self-contained.
 package struct WrittenPlan: Sendable {
     package let reading: PlanReading
     /// The plan's text, with the other texts in their places.
@@ -39,7 +39,7 @@ package struct WrittenPlan: Sendable {
     }
 }
 
-/// A text that stands in a file of its own.
+/// A text that is stored in its own file.
 struct TextBeside: Sendable {
     var path: String
     var text: String
@@ -55,28 +55,28 @@ struct TextBeside: Sendable {
 }
 
 extension String {
-    /// The directory of the file that this path leads to, with a slash; empty for the present one.
+    /// The directory of the file that this path leads to, with a slash; empty for the current one.
     fileprivate var directory: String { lastIndex(of: "/").map { String(self[...$0]) } ?? "" }
 }
 
-/// Puts texts that stand in files of their own into a plan: into its tree, which keeps all places, and into its YAML.
+/// Inlines texts from separate files into a plan: into its tree, which keeps all source locations, and into its YAML.
 struct TextInsertion {
     /// The texts, by where the plan names their files.
     private(set) var files: [TextPlace: TextBeside] = [:]
-    /// What gives way to each text in its line.
+    /// The columns that each text replaces in its line.
     private var gaps: [TextPlace: Range<Int>] = [:]
     private let lines: [[Unicode.Scalar]]
     private let directory: String
 
     /// - Parameters:
     ///   - text: the YAML of the plan.
-    ///   - directory: where the files are, with a slash; empty for the present one.
+    ///   - directory: where the files are, with a slash; empty for the current one.
     init(text: String, directory: String) {
         lines = text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false).map(Array.init)
         self.directory = directory
     }
 
-    /// The YAML with the texts in it. Nothing comes into another line.
+    /// The YAML with the texts inlined. Line numbers do not change.
     var source: String {
         var lines = lines
         for (place, gap) in gaps.sorted(by: { $1.key < $0.key }) {
@@ -142,8 +142,8 @@ struct TextInsertion {
         return text
     }
 
-    /// The columns from `{` to `}`, or where the key stands in a line of its own, from there to the end of the name; `nil` where it is
-    /// written in another way.
+    /// The columns from `{` to `}`, or where the key is on a line of its own, from there to the end of the name; `nil`
+    /// if it is written in another way.
     private func gap(for place: TextPlace, _ fileName: String, at namePlace: TextPlace) -> Range<Int>? {
         guard place.line == namePlace.line, lines.indices.contains(place.line - 1) else { return nil }
         let (line, start) = (lines[place.line - 1], place.column - 1)
@@ -156,11 +156,11 @@ struct TextInsertion {
         return closing.flatMap { line[$0] == "}" ? start..<$0 + 1 : nil }
     }
 
-    /// A long letter to customers. Messengers take far less.
+    /// Enough for a long customer notice. Chat services accept far less.
     private static let mostBytes = 16_384
 }
 
 extension PlanPath {
-    /// Whether people read what stands there: the texts of an announcement and of a message.
+    /// Whether the value is human-readable text: that of an announcement or a message.
     fileprivate var isText: Bool { [.name("text"), .name("over")].contains(parts.last) }
 }

@@ -1,7 +1,7 @@
 import CLibYAML
 import Ports
 
-/// What libyaml finds in a text, one after the other.
+/// The sequence of libyaml parser events for a text.
 final class EventStream {
     private let parser: UnsafeMutablePointer<yaml_parser_t>
     /// libyaml reads from it until the end.
@@ -35,7 +35,7 @@ final class EventStream {
         return YAMLEvent(event)
     }
 
-    /// What is wrong with the text at that place, though libyaml does not say it.
+    /// An error at that location that libyaml does not report itself.
     func mistake(_ problem: String, at place: TextPlace) -> YAMLSyntaxError {
         YAMLSyntaxError(ParserProblem(problem: problem, place: place), in: text)
     }
@@ -60,7 +60,7 @@ final class EventStream {
     }
 }
 
-/// Something that libyaml has found.
+/// A libyaml parser event.
 struct YAMLEvent {
     enum Kind {
         case scalar(String, isQuoted: Bool)

@@ -1,9 +1,9 @@
 import Ports
 
-/// What YAML says, with the place of every part.
+/// A parsed YAML document, with the source location of every node.
 package struct Tree: Hashable, Sendable {
     package indirect enum Content: Hashable, Sendable {
-        /// Quoted ones are texts; of plain ones the reader decides what they are.
+        /// Quoted scalars are strings; the reader decides the type of plain ones.
         case scalar(String, isQuoted: Bool)
         case list([Tree])
         case table([Entry])

@@ -1,6 +1,7 @@
 import Ports
 
-/// Reads a value from a ``Tree``. What stands there decides nothing: `port: 80` is a number, a text or a list of one, as the value needs it.
+/// Decodes a value from a ``Tree``. The target type decides: `port: 80` is a number, a string or a one-item list, as
+/// needed.
 ///
 /// In its errors, a table is called `[String: Any]` and a list `[Any]`.
 package struct TreeDecoder: Decoder {
@@ -135,7 +136,7 @@ private struct List: UnkeyedDecodingContainer {
     mutating func superDecoder() throws -> any Decoder { try next { $0 } }
 }
 
-/// The place of an item in its list.
+/// The index of an item in its list.
 private struct ItemKey: CodingKey {
     let index: Int
 
@@ -148,12 +149,12 @@ private struct ItemKey: CodingKey {
 }
 
 extension CodingKey {
-    /// Its place, if it is that of an item in a list.
+    /// Its index, if it is a list item.
     package var itemIndex: Int? { (self as? ItemKey)?.index }
 }
 
 extension Tree {
-    /// What quotes have not made a text.
+    /// The text of an unquoted scalar.
     fileprivate var plainText: String? {
         guard case .scalar(let text, isQuoted: false) = content else { return nil }
         return text

@@ -142,7 +142,7 @@ extension Tree {
     }
 }
 
-/// How much of a text is read. Every bound is far above real files, and makes hostile ones harmless.
+/// Parser limits. Each is far above real files, and makes hostile ones harmless.
 enum TreeBounds {
     static let mostBytes = 1 << 20
     static let deepest = 32

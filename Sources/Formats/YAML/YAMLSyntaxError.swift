@@ -21,7 +21,7 @@ package struct YAMLSyntaxError: Error, Hashable {
     }
 
     /// - Parameters:
-    ///   - complaint: what the parser says.
+    ///   - complaint: the parser's error.
     ///   - text: all that it read.
     init(_ complaint: ParserProblem, in text: String) {
         let (problem, mark, context) = (complaint.problem, complaint.place, complaint.context)
@@ -129,7 +129,7 @@ package struct YAMLSyntaxError: Error, Hashable {
 
     private static func indent(of line: Substring) -> Int { line.prefix { $0 == " " }.count }
 
-    /// Where the mistake was made. What is missing is noticed lines later.
+    /// The actual location of the mistake. The parser notices something missing only lines later.
     private static func place(
         of problem: String,
         noticedAt mark: TextPlace,
@@ -149,7 +149,7 @@ package struct YAMLSyntaxError: Error, Hashable {
     }
 }
 
-/// What libyaml says about a text.
+/// An error that libyaml reports.
 struct ParserProblem {
     typealias Context = (text: String, place: TextPlace)
 
@@ -159,7 +159,8 @@ struct ParserProblem {
     var context: Context?
 }
 
-/// Finds a quotation mark that was not closed. YAML then goes on to the next one, lines below, and complains there.
+/// Finds a quotation mark that was not closed. YAML then reads on to the next one, lines below, and reports the error
+/// there.
 enum OpenQuote {
     /// Where the text in quotes begins that ends just before the mark, if that is on an earlier line.
     static func line(before mark: TextPlace, in text: String) -> Int? {

@@ -36,7 +36,7 @@ enum SurrogatePairs {
         let marked = pairs.enumerated().map { Pair($1.start, firstMark + UInt32($0)) }
         let events = EventStream(replacing(marked, in: bytes))
         var (decoded, depth) = (Set<UInt32>(), 0)
-        // After a mistake, which the real reading then finds too, no pair is in the way any more.
+        // After a syntax error, which the real parse reports too, the remaining pairs do not matter.
         while depth <= TreeBounds.deepest, let event = try? events.next(), !events.isAtEnd {
             switch event.kind {
             case .scalar(let text, _):

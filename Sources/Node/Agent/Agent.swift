@@ -3,25 +3,25 @@ import Domain
 import Logging
 import Ports
 
-/// One agent process. It feeds the state machine with events of the host and messages of controllers, and carries out
-/// the machine's orders. It decides nothing.
+/// One agent process. It feeds the state machine with events of the host and messages of controllers, and executes the
+/// machine's effects. It makes no decisions itself.
 package actor Agent {
     private var ports: AgentPorts
     private let workExecutor: (any TaskExecutor)?
     private let logger: Logger
     private var machine: AgentMachine
     private var guarded: [ApplicationID: FenceLanes]
-    /// Fences that have come since the start.
+    /// Fences added since start-up.
     private let newFences = WorkQueue<any Fence>()
-    /// Orders for applications that are not guarded here.
+    /// Effects for applications that have no fence here.
     private let unguarded = WorkQueue<AgentMachine.Effect>()
     private let running = WorkQueue<Work>()
     private var wallOffset: Duration?
     private var suspendedBefore: Duration?
-    /// Since when fences are being closed. If one takes longer than it promised, the supervisor's watchdog is no longer
+    /// When each in-progress close began. If one takes longer than it promised, the supervisor's watchdog is no longer
     /// fed.
     private var closingSince: [ApplicationID: Instant] = [:]
-    /// Since when closed fences that were found open cannot be closed again.
+    /// Since when re-closing has been failing, for closed fences that were found open.
     private var doubtfulSince: [ApplicationID: Instant] = [:]
 
     private enum Work: Sendable {
@@ -29,7 +29,7 @@ package actor Agent {
         case hook(HookRequest)
     }
 
-    /// The recollection is what the memory held at the start, with the number of this process.
+    /// `recollection` is the state persisted before start-up, with the number of this process.
     package init(
         id: AgentID,
         region: RegionID,
@@ -59,7 +59,7 @@ package actor Agent {
     }
 
     /// Runs until it is cancelled. Leases are left to a successor. If none comes, the supervisor or the kernel closes
-    /// the fences when they end.
+    /// the fences when the leases expire.
     package func run() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for fence in ports.fences {
@@ -80,8 +80,8 @@ package actor Agent {
         ports.link.send(.bye(AgentFarewell(process: machine.settings.recollection.process, backWithin: bound)), to: nil)
     }
 
-    /// Takes up a changed configuration: other checks, and further fences, which begin closed. A fence that it has already stays
-    /// as it is.
+    /// Applies a changed configuration: new checks, and additional fences, which start closed. Existing fences are
+    /// unchanged.
     package func adopt(checks: any CheckRunner, fences: [any Fence], promotions: [ApplicationID: Set<HookName>]) {
         ports.checks = checks
         handle(.promotionsChanged(promotions))
@@ -95,7 +95,7 @@ package actor Agent {
 
     // MARK: Feeding the machine
 
-    /// The only way into the machine.
+    /// The only entry point into the state machine.
     private func handle(_ event: AgentMachine.Event) {
         let now = ports.time.now.instant
         feed(event, at: now)
@@ -179,7 +179,7 @@ package actor Agent {
     private func wasSuspended() -> Bool {
         let suspended = ports.time.suspended
         let before = suspendedBefore ?? suspended
-        // The value only grows: a reading that was delayed is too small, and the next one must not look like a
+        // The value is monotonic: a reading that was delayed is too small, and the next one must not look like a
         // suspension.
         suspendedBefore = max(before, suspended)
         return suspended - before > Self.shortestSuspension
@@ -188,7 +188,7 @@ package actor Agent {
     /// The two clocks are read one after the other, and the agent may be delayed in between.
     private static var shortestSuspension: Duration { .milliseconds(250) }
 
-    // MARK: Orders
+    // MARK: Effects
 
     private func dispatch(_ effect: AgentMachine.Effect) {
         switch effect {
@@ -262,7 +262,7 @@ package actor Agent {
         for await output in printed.items { handle(.hookPrinted(output)) }
     }
 
-    // MARK: Fences and memory
+    // MARK: Fences and persisted state
 
     private func workAtNewFences() async throws {
         try await withThrowingDiscardingTaskGroup { group in
@@ -284,7 +284,7 @@ package actor Agent {
         case .saveLeaseForSuccessor: memoryQueue(of: application).add(order)
         case .closeAgain: await closeAgain(fence)
         case .open(_, let end):
-            // Orders from before the fence had to close are obsolete.
+            // An open that was queued before the fence had to close is obsolete.
             guard closingSince[application] == nil else { break }
             let isOpen = await fence.open(until: end)
             logger.notice("fence lifted", metadata: ["application": "\(application)", "open": "\(isOpen)"])
@@ -314,8 +314,8 @@ package actor Agent {
             case .open:
                 guard mayGoOn(application, ifStored: await writes.areDone(), epoch, writes) else { break }
                 guarded[application]?.fence.add(order)
-            // Where the stored lease cannot be renewed, the fence stays open all the same: a successor of this process then only finds one
-            // that ends earlier.
+            // If the stored lease cannot be renewed, the fence still stays open: a successor of this process then
+            // merely finds a lease that expires earlier.
             case .extend(_, let end):
                 guard mayGoOn(application, ifStored: await writes.areEpochsRemembered(), epoch, writes) else { break }
                 renew(application, until: end)
@@ -326,7 +326,7 @@ package actor Agent {
         }
     }
 
-    /// Opening waits until this has ended; closing is allowed meanwhile.
+    /// Opening waits until this has finished; closing is allowed meanwhile.
     private func closeAgain(_ fence: any Fence) async {
         let application = fence.description.application
         let found = closingSince[application] == nil ? await fence.closeAgain() : .wasClosed
@@ -343,7 +343,7 @@ package actor Agent {
         handle(.fenceClosedAgain(application, found))
     }
 
-    /// Whether an order to open or renew goes on to the fence. If it cannot, the fence closes.
+    /// Whether an open or renew effect is forwarded to the fence. If it cannot be, the fence closes.
     private func mayGoOn(
         _ application: ApplicationID,
         ifStored isStored: Bool,
@@ -395,7 +395,7 @@ package actor Agent {
         }
     }
 
-    /// The highest term and epoch that an order has shown are on disk before the order runs.
+    /// The highest term and epoch seen in a hook request are persisted before the hook runs.
     private func start(_ hook: HookRequest, writes: inout PendingWrites) async {
         guard await writes.areDone() else {
             let refusal = Refusal(.unavailable, "this agent cannot write its state to disk")

@@ -8,7 +8,7 @@ struct PendingWrites: Sendable {
     private var seen: [ApplicationID: HighestSeen] = [:]
     private var pendingLeases: [ApplicationID: InheritedLease?] = [:]
 
-    /// Why the last write that failed did.
+    /// The reason for the last failed write.
     private(set) var failure = ""
 
     init(memory: any LeaseStateStore) { self.memory = memory }
@@ -22,7 +22,7 @@ struct PendingWrites: Sendable {
         _ = await areDone()
     }
 
-    /// Makes the pending writes. Returns whether all are done.
+    /// Performs the pending writes. Returns whether all succeeded.
     mutating func areDone() async -> Bool {
         guard await areEpochsRemembered() else { return false }
         return await areLeasesLeft()
@@ -38,7 +38,7 @@ struct PendingWrites: Sendable {
         }
     }
 
-    /// Returns whether a successor finds the leases that it may go on with, and no others.
+    /// Returns whether a successor finds the leases that it may inherit, and no others.
     mutating func areLeasesLeft() async -> Bool {
         await tryWriting { writes throws(PortError) in
             for application in writes.pendingLeases.keys.sorted() {

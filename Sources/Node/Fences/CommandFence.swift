@@ -5,7 +5,7 @@ import Host
 import Logging
 import Ports
 
-/// A fence that commands open and close, with a hard stop for when they fail (safety contract, 3.1 rule 2).
+/// A fence that is opened and closed by external commands, with a hard stop if they fail (safety contract, 3.1 rule 2).
 ///
 /// Only the agent starts or opens what it guards. The operator must arrange that the host boots fenced (with a service
 /// that is not enabled at boot).
@@ -20,7 +20,7 @@ package actor CommandFence: Fence {
     private let hardStopLimits: CommandLimits
     private let clock = SystemTime()
     private let log: Logger
-    /// Grows with every close, so that an open notices when a close has overtaken it.
+    /// Incremented by every close, so that an open can detect a close that overtook it.
     private var closings = 0
     private var closesAtWork = 0
     private var isOpen = false
@@ -67,7 +67,7 @@ package actor CommandFence: Fence {
         )
     }
 
-    /// Ends all writes by the command or, if that fails or hangs, by the hard stop, until one succeeds.
+    /// Stops all writes with the close command or, if that fails or hangs, the hard stop. Retries until one succeeds.
     package func close() async {
         closings += 1
         closesAtWork += 1
@@ -100,7 +100,7 @@ package actor CommandFence: Fence {
     /// Runs the closing command again, which must be harmless. If it fails, the hard stop follows, but without a
     /// restart of the host: a fence that was closed once is no reason to restart the host again and again.
     ///
-    /// - Returns: never that it was open: an exit code does not tell the state before.
+    /// - Returns: never that it was open: an exit code does not reveal the previous state.
     package func closeAgain() async -> ClosedAgain {
         guard closesAtWork == 0, lifting == nil else { return .wasClosed }
         closesAtWork += 1
@@ -173,13 +173,13 @@ package actor CommandFence: Fence {
         log.error(message, metadata: ["application": "\(application)", "reason": "\(reason)"])
     }
 
-    /// A command costs more than a look at the packet filter.
+    /// A command costs more than checking the packet filter.
     private static let usualClosesAgainEvery = Duration.seconds(30)
     private static let pauseBetweenTries = Duration.milliseconds(100)
     private static let pauseForKill = Duration.milliseconds(2)
 }
 
-/// What ends writes where a fence's command fails.
+/// What stops writes if a fence's command fails.
 enum HardStop: Hashable {
     case command([String])
     case kill(pidFile: String)
@@ -204,7 +204,7 @@ struct HardStopRequest {
             let deadline = SystemTime().instant.advanced(by: limits.timeout)
             return await DedicatedThread.run {
                 do throws(PortError) { try HostView.enter() } catch {
-                    // In a /tmp of its own the agent may find no file, and take that for "nothing runs".
+                    // In a /tmp of its own the agent may find no file, and mistake that for "nothing runs".
                     _ = ProcessTree.kill(pidFile: pidFile, until: deadline)
                     return .failure(HardStopFailure(error.message))
                 }

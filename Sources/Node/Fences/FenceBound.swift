@@ -1,6 +1,7 @@
 import Domain
 
-/// The longest time from the end of a lease until writes are impossible, with its parts (safety contract, 3.1 rule 2).
+/// The longest time from the expiry of a lease until writes are impossible, with its parts (safety contract, 3.1 rule
+/// 2).
 package struct FenceBound: Hashable, Sendable, CustomStringConvertible {
     /// One part and its name.
     package struct Part: Hashable, Sendable {
@@ -26,8 +27,8 @@ package struct FenceBound: Hashable, Sendable, CustomStringConvertible {
         broken = nil
     }
 
-    /// The bound of a fence that commands close: `WatchdogSec` + kill + 2 × hook limit + hard stop. Two hooks, because one that
-    /// opens or extends may be at work when the lease ends.
+    /// The bound of a fence that commands close: `WatchdogSec` + kill + 2 × hook limit + hard stop. Two hooks, because
+    /// one that opens or extends may be running when the lease expires.
     package init(
         supervision: Result<Supervision, SupervisionDefect>,
         hookLimit: Duration,
@@ -48,7 +49,7 @@ package struct FenceBound: Hashable, Sendable, CustomStringConvertible {
 
     package var total: Duration { parts.reduce(.zero) { $0 + $1.duration } }
 
-    /// Why the fence cannot keep its limit, in words and figures; `nil` if it can.
+    /// Why the fence cannot keep its limit, with the figures; `nil` if it can.
     package var defect: String? {
         if let broken { return broken }
         guard total > limit else { return nil }

@@ -21,14 +21,14 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     /// nftables: the addresses, or prefixes, on which the ports are guarded; `nil` for all addresses of this host. Name
     /// them where the guarded service runs in a container with an address of its own.
     var addresses: [String]?
-    /// nftables: the addresses, or prefixes, of servers that copy the guarded one. They always reach it, so that they
-    /// get the last writes too. It must allow them nothing but copying.
+    /// nftables: the addresses, or prefixes, of the guarded server's standbys. They always reach it, so that they get
+    /// the last writes too. It must allow them nothing but replication.
     var standbys: [String]?
     /// nftables: roles, addresses or prefixes whose sessions are not reported as bypassing the fence.
     var ignoredClients: [String]?
-    /// command: ends writing; exit code 0 means that writes are impossible.
+    /// command: stops writes; exit code 0 means that writes are impossible.
     var close: ConfiguredCommand?
-    /// command: allows writing; exit code 0 means that writes are possible.
+    /// command: allows writes; exit code 0 means that writes are possible.
     var open: ConfiguredCommand?
     /// command: passes a new deadline on to the guarded service, where that needs it.
     var extend: ConfiguredCommand?
@@ -36,9 +36,9 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     var user: String?
     /// postgres: the file with the connection string of the database whose tables are guarded.
     var dsnFile: ConfiguredPath?
-    /// How long each command, one renewal in the kernel, or one order to the database may take.
+    /// How long each command, one renewal in the kernel, or one request to the database may take.
     var limit: ConfiguredDuration?
-    /// command: what ends writing when `close` fails or hangs.
+    /// command: what stops writes when `close` fails or hangs.
     var hardStop: HardStopDefinition?
 
     private enum CodingKeys: String, CodingKey {
@@ -74,7 +74,7 @@ package struct FenceDefinition: Hashable, Sendable, Codable {
     ) async throws(PortError) {
         guard kind == .command, let close else { return }
         let defect = await DedicatedThread.run { () -> String? in
-            // Where commands look for it too.
+            // Also search the host's mounts, where commands run.
             guard (try? HostView.enter()) != nil else { return nil }
             return Command(close.words).defect(in: environment)
         }
@@ -130,7 +130,7 @@ extension FenceDefinition {
     }
 }
 
-/// What ends writes where a fence's command fails: exactly one of `command`, `kill_pid_file` and `reboot`.
+/// What stops writes if a fence's command fails: exactly one of `command`, `kill_pid_file` and `reboot`.
 struct HardStopDefinition: Hashable, Sendable, Codable {
     /// Exit code 0 means that writes are impossible.
     var command: ConfiguredCommand?

@@ -7,7 +7,7 @@ import PostgreSQL
 // What `holdfast-agent --check` reports about a fence. It changes nothing.
 
 extension FenceDefinition {
-    /// Of the fence that was made of this definition. It is neither closed nor opened.
+    /// Checks the fence that was built from this definition, without closing or opening it.
     package func findings(of fence: any Fence, in environment: [String: String]) async -> [SetupFinding] {
         let key = "fences.\(fence.description.application)"
         let commands = [close, open, extend, hardStop?.command].compactMap { $0?.words }
@@ -17,7 +17,7 @@ extension FenceDefinition {
         }
         await (fence as? PostgresFence)?.look()
         if let defect = fence.description.defect { defects.append(defect) }
-        // Some name the setting that is wrong.
+        // Some defects already name the faulty setting.
         guard defects.isEmpty else { return defects.map { .error($0.hasPrefix("\(key).") ? $0 : "\(key): \($0)") } }
         let guarded =
             switch kind {
@@ -38,7 +38,7 @@ extension FenceDefinition {
 }
 
 extension FenceAudit {
-    /// Of a few samples.
+    /// The findings from a few samples.
     package func findings(at key: String) async -> [SetupFinding] {
         var findings = await run()
         for _ in 0..<(hasServers ? 5 : 0) {

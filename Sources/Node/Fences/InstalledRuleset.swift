@@ -29,7 +29,7 @@ struct InstalledRuleset: Sendable {
 
     /// Permits writes until the deadline, and at most `limit` beyond it. Restores the rules if they were changed.
     ///
-    /// - Returns: whether the permission had run out before; `nil` if it is not in effect now.
+    /// - Returns: whether the permission had expired before; `nil` if it is not in effect now.
     mutating func permit(
         until deadline: Instant,
         within limit: Duration,
@@ -57,7 +57,8 @@ struct InstalledRuleset: Sendable {
 
     // MARK: Clients
 
-    /// Whether the rules have seen a packet of a client that is known to have sent one at that time; `nil` where that cannot be told.
+    /// Whether the rules have seen a packet of a client that is known to have sent one at that time; `nil` where that
+    /// cannot be determined.
     func hasSeen(_ key: [UInt8], in set: TimedSet, activeAt: Instant, by filter: PacketFilter) throws(FilterFailure)
         -> Bool?
     {

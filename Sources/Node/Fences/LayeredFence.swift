@@ -24,7 +24,8 @@ package final class LayeredFence: Fence {
         self.log = log
     }
 
-    /// Takes over which databases of a server have the fence. A new one gets its first order with the next order of this fence.
+    /// Updates which databases of a server have the fence. A new one is first opened or closed with this fence's next
+    /// operation.
     ///
     /// - Parameters:
     ///   - names: the databases.
@@ -45,7 +46,8 @@ package final class LayeredFence: Fence {
 
     func tables(in database: Database) -> PostgresFence? { tables.withLock { $0[database] } }
 
-    /// A defect of a table fence is not one of the whole: it would withhold the lease, without which the database may be out of reach.
+    /// A defect of a table fence is not reported for the whole: that would withhold the lease, without which the
+    /// database may be unreachable.
     package var description: FenceDescription {
         var description = ports.description
         description.tableFences = tables.withLock { $0.count }

@@ -20,7 +20,7 @@ package actor NFTablesFence: Fence {
     private let clock = SystemTime()
     private let log: Logger
     private var closings = 0
-    /// When the permission ends that the kernel is known to have.
+    /// When the permission that the kernel is known to have expires.
     private var permittedUntil = Instant.boot
 
     private final class Kernel: Sendable {
@@ -141,7 +141,7 @@ package actor NFTablesFence: Fence {
 
     // MARK: Measuring
 
-    /// For each client, whether its packets pass this fence's rules; `nil` where that cannot be told.
+    /// For each client, whether its packets pass this fence's rules; `nil` where that cannot be determined.
     ///
     /// - Parameter clients: each with a time at which it has sent a packet, or later.
     /// - Returns: in the same order.
@@ -161,7 +161,7 @@ package actor NFTablesFence: Fence {
         return answers
     }
 
-    /// Why the kernel would not install the fence; `nil` if it would. It is only asked, and changes nothing.
+    /// Why the kernel would not install the fence; `nil` if it would. This is a dry run.
     func tryInstallation() async -> FilterFailure? {
         let changes = ruleset.removal(of: ruleset.inet) + ruleset.installation(of: ruleset.inet)
         let outcome = await filter.run { filter throws(FilterFailure) in try filter.check(changes) }
@@ -181,6 +181,6 @@ package actor NFTablesFence: Fence {
     /// A few of very many are enough for advice.
     private static let mostAddresses = 64
     private static let pauseBetweenTries = Duration.milliseconds(100)
-    /// A defect withholds grants, which a passing lack of memory should not.
+    /// A defect withholds grants, which a transient lack of memory should not.
     private static let failuresOfDefect = 10
 }

@@ -8,12 +8,14 @@ import Synchronization
 
 /// A fence inside the database, for servers on whose host no agent runs, such as those of Amazon RDS.
 ///
-/// What it permits ends by the server's own clock, even if every agent is dead and the region cut off (safety contract, 3.1 rule 2).
-/// The deadline is passed on in the server's time, so that an order that arrives late permits nothing longer.
+/// Its write permission expires by the server's own clock, even if every agent is dead and the region cut off (safety
+/// contract, 3.1 rule 2). The deadline is passed on in the server's time, so that a delayed request cannot extend the
+/// permission.
 package actor PostgresFence: Fence {
     private struct ClockReading {
         var server: Int64
-        /// Not before the server read its clock, so that deadlines in its time are never too late.
+        /// No earlier than the moment the server read its clock, so that deadlines converted to server time are never
+        /// late.
         var at: Instant
         var source: Int64
     }
@@ -21,7 +23,7 @@ package actor PostgresFence: Fence {
     private let application: ApplicationID
     private let place: @Sendable () throws(PostgresFailure) -> String
     private let tables: TableFence
-    /// Where it stands beside a fence of ports, how much earlier than that its permission ends, so that both keep the same bound.
+    /// When layered with a port fence, how much earlier its permission expires, so that both keep the same bound.
     private let lead: Duration?
     private let limit: Duration
     private let bound: FenceBound
@@ -29,21 +31,23 @@ package actor PostgresFence: Fence {
     private let log: Logger
     /// Why the fence in the database cannot be used.
     private nonisolated let defect = Mutex<String?>(nil)
-    /// Names what this fence has permitted since it was last closed. Closed ones permit nothing more, whenever their orders arrive.
+    /// Identifies the permissions issued since the fence was last closed. A closed holder permits nothing more, however
+    /// late its requests arrive.
     private var holder = PostgresFence.newHolder
     private var lastClosed = PostgresFence.newHolder
     private var reading: ClockReading?
-    /// When everything has ended that may have been permitted since the fence was last closed; `nil` if nothing was.
+    /// When every permission that may have been issued since the last close has expired; `nil` if there was none.
     private var lastDeadline: Instant?
-    /// The servers that may have permitted it; `nil` for one whose answer was lost. An address may lead to another one meanwhile.
+    /// The servers that may hold a permission; `nil` for one whose response was lost. The address may point to another
+    /// server by now.
     private var permitters: Set<Int64?> = []
-    /// The end of what the database has certainly permitted.
+    /// When the permission that the database has confirmed expires.
     private var deliveredUntil = Instant.boot
     /// The server that has permitted it; `nil` for a standby.
     private var deliveredTo: Int64?
     private var isInTrouble = false
     private var addressCheckedAt = Instant.boot
-    /// What it does not cover, and until when that is believed.
+    /// The writes that it does not cover, and when that result expires.
     private var uncovered: (writes: [String], until: Instant)?
 
     /// - Parameters:
@@ -66,8 +70,8 @@ package actor PostgresFence: Fence {
         )
     }
 
-    /// One that adds to a fence of ports (``LayeredFence``). Where it is missing from the database, it holds up nothing: the clients that
-    /// it was to cover are reported as a gap.
+    /// A fence that supplements a port fence (``LayeredFence``). Where it is missing from the database, it blocks
+    /// nothing: the clients that it was to cover are reported as a gap.
     init(
         beside ports: FenceDescription,
         at place: @escaping @Sendable () throws(PostgresFailure) -> String,
@@ -105,7 +109,7 @@ package actor PostgresFence: Fence {
         )
     }
 
-    /// A server that does not answer ends the permission by itself.
+    /// On an unresponsive server the permission expires by itself.
     package nonisolated var closesByDeadline: Bool { true }
 
     package func close() async {
@@ -115,14 +119,15 @@ package actor PostgresFence: Fence {
         (lastDeadline, permitters, deliveredTo) = (nil, [], nil)
     }
 
-    /// Tries to close it, and returns whether nothing can be written any more.
+    /// Tries to close the fence, and returns whether writes are now impossible.
     private func isClosed() async -> Bool {
         let answer = await orderToClose()
         guard let deadline = lastDeadline else { return true }
         let hasEnded = clock.instant >= deadline
         switch answer {
         case .success(let answer): return hasEnded || permitters.isSubset(of: [answer.server])
-        // Where the fence is gone from the database, writes go on. Where it is held up, a commit that began in time has not ended.
+        // If the fence is missing from the database, writes continue. If closing is blocked, a commit that began in
+        // time is still running.
         case .failure(let failure): return hasEnded && (lead != nil || !failure.missesFence) && !failure.isHeldUp
         }
     }
@@ -141,7 +146,8 @@ package actor PostgresFence: Fence {
         return holder == asker ? await permit(until: deadline) : .failed
     }
 
-    /// Whether the address has moved to another primary, as after a failover within the region. The old one is closed then.
+    /// Whether the address now points to another primary, as after a failover within the region. The old one is then
+    /// closed.
     private func hasFollowedAddress() async -> Bool {
         guard lead == nil, let server = reading?.source, clock.instant - addressCheckedAt >= Self.addressCheckEvery
         else {
@@ -162,7 +168,8 @@ package actor PostgresFence: Fence {
 
     package nonisolated var closesAgainEvery: Duration { .seconds(10) }
 
-    /// A server that was away before may still have the permission of the installation. What other agents of the region permit stays.
+    /// A server that was unreachable earlier may still have the permission from the installation. Permissions of the
+    /// region's other agents are kept.
     package func closeAgain() async -> ClosedAgain {
         _ = await orderToClose()
         return .wasClosed
@@ -175,7 +182,7 @@ package actor PostgresFence: Fence {
 
     // MARK: Coverage
 
-    /// Writes that it does not refuse, each with its fix; as they were known before where the database does not tell.
+    /// Writes that it does not block, each with its fix; the last known ones if the database does not respond.
     func uncoveredWrites() async -> [String] {
         if let uncovered, clock.instant < uncovered.until { return uncovered.writes }
         let place = place
@@ -188,10 +195,10 @@ package actor PostgresFence: Fence {
         return writes
     }
 
-    // MARK: Orders
+    // MARK: Requests
 
-    /// - Returns: whether this fence lets writes through. A server that does not answer, and a standby, take none, but they may at any
-    ///   moment, under this lease.
+    /// - Returns: whether this fence lets writes through. An unresponsive server or a standby accepts none, but they
+    ///   may at any moment, under this lease.
     private func permit(until leaseEnd: Instant) async -> Renewal {
         let (asker, deadline) = (holder, leaseEnd - (lead ?? .zero))
         if reading.map({ clock.instant - $0.at > Self.longestTrustInReading }) ?? false { reading = nil }
@@ -231,7 +238,7 @@ package actor PostgresFence: Fence {
         }
     }
 
-    /// Logs the first of several failures, and their end.
+    /// Logs the first of consecutive failures, and the recovery.
     private func note(_ failure: PostgresFailure?) {
         switch failure {
         case nil: defect.withLock { $0 = nil }
@@ -256,9 +263,9 @@ package actor PostgresFence: Fence {
         }
     }
 
-    /// Smaller ones have a meaning of their own.
+    /// Smaller values are reserved.
     private static var newHolder: Int64 { .random(in: 1_000...Int64.max) }
-    /// Meanwhile two clocks go apart by less than the bound allows for.
+    /// Within this time, two clocks drift apart by less than the bound allows for.
     private static let longestTrustInReading = Duration.seconds(20)
     private static let addressCheckEvery = Duration.seconds(5)
     private static let pauseBetweenTries = Duration.milliseconds(250)

@@ -3,7 +3,7 @@ import FoundationEssentials
 import HTTP
 import Ports
 
-/// The answers of the agent's local HTTP port (handbook, 4.4), computed from the last status.
+/// The responses of the agent's local HTTP port (handbook, 4.4), computed from the last status.
 struct StatusPage {
     typealias Answer = WebServer.Reply
 
@@ -26,7 +26,7 @@ struct StatusPage {
     }
 
     /// 200 only while the region is active and holds the lease. The clock is read for each request, so that an agent
-    /// that hangs does not go on saying yes.
+    /// that hangs does not keep reporting active.
     private func active(_ name: String?, at now: Instant) -> Answer {
         let guardians = status?.guardians ?? []
         guard let guardian = name == nil ? guardians.first : guardians.first(where: { $0.application.rawValue == name })
@@ -120,7 +120,7 @@ extension LeaseHolderStatus {
     }
 }
 
-/// The answer to `/lease`, in the form of its JSON.
+/// The response to `/lease`, in the form of its JSON.
 struct LeaseDetails: Encodable {
     struct Application: Encodable {
         let application: ApplicationID

@@ -7,13 +7,13 @@ import Synchronization
 /// The agent's local HTTP port: `/active`, `/lease`, `/healthz` and `/metrics` for load balancers, GSLB health checks
 /// and the application itself (handbook, 4.4).
 ///
-/// An answer only reads the last status, on the event loop, so it never disturbs the agent's own work.
+/// A response only reads the last status, on the event loop, so it never disturbs the agent's own work.
 package final class StatusServer: StatusBoard {
     private let page = Mutex(StatusPage())
     private let certificateEnd: @Sendable () -> Timestamp?
     private let clock = SystemTime()
 
-    /// - Parameter certificateEnd: when the agent's present certificate ends.
+    /// - Parameter certificateEnd: when the agent's current certificate expires.
     package init(certificateEnd: @escaping @Sendable () -> Timestamp? = { nil }) {
         self.certificateEnd = certificateEnd
     }
@@ -25,7 +25,7 @@ package final class StatusServer: StatusBoard {
 
     package func show(_ supplies: [HostResource]) { page.withLock { $0.supplies = supplies } }
 
-    /// What `/active` answers now; `nil` where this agent does not guard the application.
+    /// What `/active` answers now; `nil` if this agent does not guard the application.
     package func isActive(_ application: ApplicationID) -> Bool? {
         guardian(of: application)?.isActive(at: clock.instant)
     }
@@ -37,7 +37,7 @@ package final class StatusServer: StatusBoard {
     /// Serves until the task is cancelled.
     ///
     /// - Parameters:
-    ///   - address: an IP address of this host; loopback, unless other hosts ask.
+    ///   - address: an IP address of this host; loopback, unless other hosts query it.
     ///   - port: the TCP port, 0 for any free one.
     ///   - started: receives the port.
     /// - Throws: ``PortError/Code/unavailable`` when the port cannot be used.

@@ -3,7 +3,7 @@ import Domain
 import HTTP
 import Host
 
-/// Sends requests to one service of AWS, or to one with the same API. It caches no answers.
+/// Sends requests to one service of AWS, or to one with the same API. It caches no responses.
 package struct AWSClient: Sendable {
     private let service: String
     private let region: String
@@ -16,7 +16,7 @@ package struct AWSClient: Sendable {
     ///   - service: as AWS names it in signatures, such as `s3`.
     ///   - region: the region of the service.
     ///   - credentials: where they are kept.
-    ///   - trustFile: the file with the authorities to trust; `nil` for the system's.
+    ///   - trustFile: the file with the CAs to trust; `nil` for the system's.
     ///   - web: the client for its requests.
     package init(
         _ service: String,
@@ -32,16 +32,16 @@ package struct AWSClient: Sendable {
         self.web = web
     }
 
-    /// Sends a request, and repeats it where that may help and time is left.
+    /// Sends a request, and repeats it if that may help and time is left.
     ///
     /// - Parameters:
     ///   - request: the request, not signed yet.
-    ///   - longest: how long an answer may be.
+    ///   - longest: the maximum response size.
     ///   - limit: how long each attempt may take.
     ///   - deadline: when to give up.
-    ///   - refusal: explains an answer without success.
-    /// - Returns: the body of the answer.
-    /// - Throws: why there is no answer.
+    ///   - refusal: converts an error response.
+    /// - Returns: the body of the response.
+    /// - Throws: why there is no response.
     package func ask(
         _ request: AWSRequest,
         longest: Int,
@@ -52,7 +52,7 @@ package struct AWSClient: Sendable {
         try await answer(to: request, longest: longest, within: limit, until: deadline, refusal: refusal).body
     }
 
-    /// The same, with the headers of the answer.
+    /// The same, with the headers of the response.
     package func answer(
         to request: AWSRequest,
         longest: Int,
@@ -82,14 +82,14 @@ package struct AWSClient: Sendable {
 
     /// Sends a request once: a change must not be repeated before its outcome is known.
     ///
-    /// - Returns: the answer, also one that refuses; `nil` if there is none, and the service may have acted.
+    /// - Returns: the response, even an error response; `nil` if there is none, and the service may have acted.
     /// - Throws: why the service has done nothing.
     package func send(
         _ request: AWSRequest,
         longest: Int,
         within limit: Duration
     ) async throws(AWSFailure) -> WebAnswer? {
-        // A kept connection may end just when the request is on its way.
+        // A pooled connection may close just as the request is sent.
         let question = try await question(request, longest, keepsConnection: false)
         do throws(WebFailure) {
             let answer = try await web.ask(question, within: limit)

@@ -2,15 +2,15 @@ import FoundationEssentials
 
 /// Why a service of AWS refused a request.
 package struct AWSFailure: Error, Hashable, Sendable {
-    /// One line for people.
+    /// A one-line error message.
     package var message: String
-    /// The cause is this host or its configuration, so that nothing is known about what was asked for.
+    /// The cause is this host or its configuration, so nothing is known about the requested resource.
     package var isOurs: Bool
-    /// The same request may succeed a moment later.
+    /// The failure is transient: the same request may succeed a moment later.
     package var isPassing: Bool
     /// The object exists, but must be restored from an archive before it can be read.
     package var isArchived = false
-    /// As the service names it, where it refused the request.
+    /// The service's error code, if it rejected the request.
     package private(set) var code: String?
 
     package init(_ message: String, isOurs: Bool = false, isPassing: Bool = false) {
@@ -19,13 +19,13 @@ package struct AWSFailure: Error, Hashable, Sendable {
         self.isPassing = isPassing
     }
 
-    /// Explains a refusal of any service.
+    /// Parses an error response of any service.
     ///
     /// - Parameters:
     ///   - code: as the service names it.
     ///   - words: the service's own message.
-    ///   - status: of the answer.
-    ///   - rights: the rights that the request needs.
+    ///   - status: of the response.
+    ///   - rights: the permissions that the request needs.
     init(code: String, _ words: String?, status: Int, needing rights: String) {
         let words = words.map { ": \($0.prefix(200))" } ?? ""
         switch code {
@@ -43,34 +43,35 @@ package struct AWSFailure: Error, Hashable, Sendable {
         self.code = code
     }
 
-    /// Explains a refusal in XML.
+    /// Parses an error response in XML.
     init(xml answer: [UInt8], status: Int, needing rights: String) {
         let error = XMLNode(answer)?.first("Error")
         self.init(code: error?["Code"] ?? "status \(status)", error?["Message"], status: status, needing: rights)
     }
 
-    /// Busy, still at work on an earlier change, or the request was damaged on its way.
+    /// Throttled, still applying an earlier change, or the request was corrupted in transit.
     private static let passingRefusals = [
         "Throttling", "ThrottlingException", "TooManyUpdates", "TooManyInvalidationsInProgress",
         "ResourceConflictException", "RequestTimeout", "BadDigest",
     ]
 
-    /// What services refuse with status 400 (Systems Manager API Reference, "Common Errors"; Amazon S3 API Reference, "Error responses").
+    /// Authentication errors that services return with status 400 (Systems Manager API Reference, "Common Errors";
+    /// Amazon S3 API Reference, "Error responses").
     private static let refusedSignatures = [
         "IncompleteSignature", "InvalidClientTokenId", "InvalidSignatureException", "UnrecognizedClientException",
         "RequestExpired", "InvalidToken", "AuthorizationHeaderMalformed",
     ]
 }
 
-/// What services that speak JSON answer when they refuse a request.
+/// The error response of a JSON service.
 struct JSONRefusal {
     let code: String
     let message: String?
 
     /// - Parameters:
-    ///   - answer: the body of the answer.
-    ///   - status: of the answer.
-    ///   - type: what the answer says in `x-amzn-errortype`, where it names the code there.
+    ///   - answer: the body of the response.
+    ///   - status: of the response.
+    ///   - type: what the response says in `x-amzn-errortype`, where it names the code there.
     init(_ answer: [UInt8], status: Int, type: String? = nil) {
         let body = try? JSONDecoder().decode(Body.self, from: Data(answer))
         // Some services write `com.amazonaws.ssm#ParameterNotFound`, and some `ResourceNotFoundException:http://…`.

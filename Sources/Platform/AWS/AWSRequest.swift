@@ -6,7 +6,7 @@ import FoundationEssentials
 package struct AWSRequest: Hashable, Sendable {
     package enum Method: String, Hashable, Sendable {
         case get = "GET"
-        /// As `get`, without the body of the answer.
+        /// As `get`, without the body of the response.
         case head = "HEAD"
         case post = "POST"
         case put = "PUT"
@@ -26,7 +26,7 @@ package struct AWSRequest: Hashable, Sendable {
     package let method: Method
     /// Scheme and host, with the port where it is not the usual one.
     package let origin: String
-    /// As people write it, not encoded. It begins with `/`.
+    /// Not percent-encoded. It begins with `/`.
     package let path: String
     package let query: [Pair]
     /// Without `Host`.

@@ -1,6 +1,6 @@
 import Domain
 
-/// An element of the plain XML in answers of AWS: text or other elements. Attributes are ignored.
+/// An element of the plain XML in responses of AWS: text or other elements. Attributes are ignored.
 struct XMLNode: Hashable, CustomStringConvertible {
     var name: String
     /// As in the document.
@@ -56,7 +56,7 @@ struct XMLNode: Hashable, CustomStringConvertible {
         return "<\(name)>\(content)</\(name)>"
     }
 
-    /// Names and texts, for people: `GeoLocation CountryCode DE`.
+    /// Names and texts, for messages: `GeoLocation CountryCode DE`.
     var description: String {
         ([name] + (children.isEmpty ? [content] : children.map(\.description))).joined(separator: " ")
     }

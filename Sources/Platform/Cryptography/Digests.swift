@@ -47,9 +47,9 @@ package struct SHA256: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// A checksum that some services ask for (RFC 1321). It protects against no one.
+/// A checksum that some services require (RFC 1321). It provides no security.
 package enum MD5 {
-    /// The 16 bytes; `nil` where the system's OpenSSL does not allow it, as in FIPS mode.
+    /// The 16 bytes; `nil` if the system's OpenSSL does not allow it, as in FIPS mode.
     package static func digest(of bytes: [UInt8]) -> [UInt8]? {
         LibCrypto.start()
         var digest = [UInt8](repeating: 0, count: 16)

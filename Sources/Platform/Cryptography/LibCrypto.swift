@@ -1,6 +1,6 @@
 import COpenSSL
 
-/// The system's libcrypto, which is told once, before its first use, that it lives as long as the process.
+/// Initialises the system's libcrypto once, before its first use, to live as long as the process.
 ///
 /// By default it cleans up in `exit`, while threads of event loops may still close a connection, which would crash.
 package enum LibCrypto {
@@ -10,12 +10,12 @@ package enum LibCrypto {
     private static let isStarted = OPENSSL_init_crypto(UInt64(OPENSSL_INIT_NO_ATEXIT), nil) == 1
 }
 
-/// A failure to compute, read or write something cryptographic, as one line for people.
+/// A failure to compute, read or write something cryptographic, as one line.
 package struct CryptographyError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Code: String, Hashable, Sendable {
         /// The input is invalid. The same input will fail again.
         case malformed
-        /// Two things that must belong together do not: a key and its certificate, a list and its authority.
+        /// Two things that must belong together do not: a key and its certificate, a list and its CA.
         case mismatch
         /// A file cannot be read or written.
         case file

@@ -69,7 +69,7 @@ package enum PEMFile {
     private static func write(_ path: String, _ bytes: [UInt8], _ access: Access) throws(CryptographyError) {
         let file = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, access.rawValue)
         guard file >= 0 else { throw failure("cannot create", path) }
-        // The umask may have removed rights; a certificate must be readable all the same.
+        // The umask may have removed rights; a certificate must be readable anyway.
         let isWritten = fchmod(file, access.rawValue) == 0 && write(bytes, to: file) && fsync(file) == 0
         let reason = isWritten ? nil : failure("cannot write", path)
         close(file)

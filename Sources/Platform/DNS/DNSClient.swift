@@ -2,11 +2,11 @@ import Domain
 import NIOCore
 import Ports
 
-/// Asks and updates DNS servers, each time with a fresh id and a fresh port.
+/// Sends DNS queries and updates, each with a fresh ID and source port.
 package struct DNSClient: Sendable {
     private let eventLoops: any EventLoopGroup
     private let time: any TimeSource
-    /// How long one question or one update may take, all tries together.
+    /// The timeout for one query or update, including retries.
     private let timeout: Duration
 
     /// Datagrams get lost; three lost in a row mean that the network is broken.
@@ -18,12 +18,12 @@ package struct DNSClient: Sendable {
         self.timeout = timeout
     }
 
-    /// Asks over UDP, and again over TCP if the answer does not fit.
+    /// Queries over UDP, and again over TCP if the answer does not fit.
     ///
     /// - Parameters:
     ///   - question: the question.
-    ///   - server: the server to ask.
-    ///   - key: signs the question; only signed answers are believed then.
+    ///   - server: the server to query.
+    ///   - key: signs the question; only signed answers are trusted then.
     /// - Returns: the server's answer, with any response code.
     /// - Throws: ``PortError`` `.unavailable` when there is none, `.rejected` for what cannot be sent.
     package func ask(
@@ -38,12 +38,12 @@ package struct DNSClient: Sendable {
         }
     }
 
-    /// Asks like ``ask(_:at:key:)``, for callers that must know whether the question was sent at all.
+    /// Queries like ``ask(_:at:key:)``, for callers that must know whether the question was sent at all.
     ///
     /// - Parameters:
     ///   - question: the question.
-    ///   - server: the server to ask.
-    ///   - key: signs the question; only signed answers are believed then.
+    ///   - server: the server to query.
+    ///   - key: signs the question; only signed answers are trusted then.
     ///   - isRecursive: whether a resolver is to find the answer elsewhere.
     /// - Returns: the server's answer, with any response code, or why there is none.
     /// - Throws: ``PortError`` `.rejected` for what cannot be sent.
@@ -69,7 +69,7 @@ package struct DNSClient: Sendable {
                 do throws(DNSExchangeFailure) {
                     return .success(try await exchange(request, at: server, over: .stream, until: end, attempt))
                 } catch {
-                    // The server lives, but the way to it lets no long answer through.
+                    // The server is up, but the network path blocks long responses.
                     last = .notSent("the answer is too long for UDP, and over TCP: \(error.reason)")
                 }
             } catch {
@@ -156,7 +156,7 @@ package struct DNSServerAddress: Hashable, Sendable, CustomStringConvertible {
 
     private static let defaultPort: UInt16 = 53
 
-    /// Reads an address as people write it; `nil` for anything else.
+    /// Parses an address; `nil` for anything else.
     package init?(_ text: String) {
         guard let place = HostAndPort(text) else { return nil }
         host = place.host

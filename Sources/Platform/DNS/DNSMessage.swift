@@ -27,7 +27,7 @@ package struct DNSMessage: Hashable, Sendable {
 
     static var unguessableID: UInt16 { UInt16.random(in: .min ... .max) }
 
-    /// The name that is asked for, or the zone that is updated.
+    /// The name that is queried, or the zone that is updated.
     var subject: DNSName { questions.first?.name ?? .root }
 
     /// The longest message there can be: its length goes before it in 16 bits (RFC 1035, 4.2.2).
@@ -35,7 +35,7 @@ package struct DNSMessage: Hashable, Sendable {
 }
 
 extension DNSMessage {
-    /// The conditions of an update.
+    /// The prerequisites of an update.
     package var prerequisites: [DNSRecord] {
         get { answers }
         set { answers = newValue }

@@ -63,11 +63,11 @@ package struct DNSStartOfAuthority: Hashable, Sendable {
     static let timerCount = 4
 }
 
-/// Where a record of type `HTTPS` or `SVCB` leads clients (RFC 9460).
+/// The target of an `HTTPS` or `SVCB` record (RFC 9460).
 package struct DNSServiceBinding: Hashable, Sendable {
     /// The host that serves; `nil` for the record's own name.
     package let host: DNSName?
-    /// Addresses that clients may use without asking for them (`ipv4hint`, `ipv6hint`).
+    /// Addresses that clients may use without resolving them (`ipv4hint`, `ipv6hint`).
     package private(set) var hints: [InternetAddress] = []
 
     /// Reads the data of a record; `nil` for what is none.

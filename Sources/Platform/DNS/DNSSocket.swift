@@ -14,7 +14,7 @@ struct DNSSocket {
     let loop: any EventLoop
     let time: any TimeSource
     let transport: Transport
-    /// Until when everything must have happened, name look-up and connection included.
+    /// Until when everything must have happened, name lookup and connection included.
     let deadline: NIODeadline
     /// Counts the tries from 0: each goes to the next address of the server's name.
     var attempt = 0
@@ -66,7 +66,7 @@ struct DNSSocket {
     ) -> EventLoopFuture<any NIOCore.Channel> {
         switch transport {
         case .datagram:
-            // Nothing tells that a datagram has arrived, so each try goes to the next address.
+            // Datagram delivery is not confirmed, so each attempt uses the next address.
             let address = addresses[attempt % addresses.count]
             return DatagramBootstrap(group: loop).channelInitializer { [time] channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -96,7 +96,7 @@ final class DNSExchange: ChannelInboundHandler {
     private let request: DNSRequest
     private let time: any TimeSource
     private let answered: EventLoopPromise<DNSReply>
-    /// On a datagram socket anybody can guess; what is not the answer is passed over, and the answer may still come.
+    /// Anyone can spoof a datagram, so a mismatched one is ignored: the real response may still come.
     private let passesOver: Bool
 
     init(request: DNSRequest, time: any TimeSource, answered: EventLoopPromise<DNSReply>, passesOver: Bool) {
@@ -187,7 +187,7 @@ package enum DNSExchangeFailure: Error {
         }
     }
 
-    /// An error of the sockets, for people.
+    /// Describes a socket error.
     static func reason(_ error: any Error) -> String {
         switch error {
         case let error as DNSExchangeFailure: error.reason

@@ -7,12 +7,12 @@ import Synchronization
 
 /// Looks up host names as the system does (getaddrinfo(3)), and remembers their last addresses.
 ///
-/// A name server that has just been lost holds up each look-up for five seconds or more, because the system asks it first.
-/// Meanwhile the remembered addresses serve. A new answer replaces them as soon as it arrives, and the answer that there is
-/// no such name removes them.
+/// A name server that has just been lost holds up each lookup for five seconds or more, because the system queries it
+/// first. Meanwhile the remembered addresses serve. A new answer replaces them as soon as it arrives, and the answer
+/// that there is no such name removes them.
 ///
-/// Each look-up has its own thread, and each name at most one look-up at a time: a resolver that hangs costs one thread
-/// a name, however often the name is needed.
+/// Each lookup has its own thread, and each name at most one lookup at a time: a resolver that hangs costs one thread a
+/// name, however often the name is needed.
 package final class HostResolver: Sendable {
     /// Why a name has no addresses.
     package struct Failure: Error, Hashable {
@@ -33,10 +33,10 @@ package final class HostResolver: Sendable {
         /// Of the last answer, without a port; empty before the first.
         var addresses: [SocketAddress] = []
         var answeredAt = ContinuousClock.now
-        /// Since when a look-up runs; `nil` while none does.
+        /// Since when a lookup runs; `nil` while none does.
         var askedSince: ContinuousClock.Instant?
         var waiting: [EventLoopPromise<[SocketAddress]>] = []
-        /// Why the running look-up takes long, if that is known.
+        /// Why the running lookup is slow, if known.
         var complaint: String?
     }
 
@@ -54,9 +54,9 @@ package final class HostResolver: Sendable {
     private static let usualWait = Duration.milliseconds(250)
 
     /// - Parameters:
-    ///   - memory: how long addresses may serve after the answer that had them; `nil` for ever.
-    ///   - nameServers: those that the system asks, to tell which of them is silent.
-    ///   - lookUp: asks the system; tests have their own.
+    ///   - memory: how long addresses may serve after the answer that had them; `nil` forever.
+    ///   - nameServers: the system's name servers, to diagnose which is unresponsive.
+    ///   - lookUp: the system resolver; tests inject their own.
     package init(
         memory: Duration? = nil,
         nameServers: SystemNameServers = SystemNameServers(),
@@ -74,7 +74,7 @@ package final class HostResolver: Sendable {
     ///   - port: becomes that of the addresses.
     ///   - loop: completes the result.
     ///   - patience: how long to wait for an answer where remembered addresses can serve.
-    ///   - limit: how long to wait where there are none. The look-up goes on, and its answer serves the next caller.
+    ///   - limit: how long to wait where there are none. The lookup goes on, and its answer serves the next caller.
     /// - Returns: the addresses, or a ``Failure``.
     package func resolve(
         _ host: String,
@@ -112,11 +112,11 @@ package final class HostResolver: Sendable {
         }
     }
 
-    /// The addresses of a host for a library or a program that would look it up itself, without a memory.
+    /// The addresses of a host for a library or a program that would look it up itself, without a cache.
     ///
     /// It blocks its thread, which must not be that of an event loop.
     ///
-    /// - Throws: a ``Failure`` where nothing is known within the limit.
+    /// - Throws: a ``Failure`` if nothing is known within the limit.
     package func addresses(of host: String, within limit: Duration) throws -> [String] {
         let loop = MultiThreadedEventLoopGroup.singleton.next()
         return try resolve(host, port: 0, on: loop, patience: limit / 4, within: limit).wait().compactMap(\.ipAddress)
@@ -137,7 +137,7 @@ package final class HostResolver: Sendable {
         answer.fail(Failure(message: message, isOurs: true))
     }
 
-    /// Finds out why the look-up that began then takes long.
+    /// Diagnoses why the lookup that began at that time is slow.
     private func findComplaint(about host: String, _ since: ContinuousClock.Instant) {
         guard names.withLock({ $0[host]?.askedSince == since }) else { return }
         DedicatedThread.start { [self] in
@@ -182,7 +182,7 @@ package final class HostResolver: Sendable {
 // MARK: - The system
 
 extension HostResolver {
-    /// Asks getaddrinfo(3), which may take half a minute.
+    /// Calls getaddrinfo(3), which may take half a minute.
     @Sendable package static func askSystem(_ host: String) -> Result<[SocketAddress], Failure> {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
@@ -232,7 +232,7 @@ extension HostResolver {
     /// - Parameters:
     ///   - host: a name or an address.
     ///   - port: the TCP port.
-    ///   - limit: for the look-up, where no earlier one has found addresses.
+    ///   - limit: for the lookup, where no earlier one has found addresses.
     ///   - loop: the event loop of the connection.
     ///   - bootstrap: makes what connects, on that loop.
     /// - Returns: the open connection.

@@ -3,18 +3,18 @@ import Glibc
 import NIOCore
 import Ports
 
-/// The name servers that this host asks (resolv.conf(5)), to tell people which of them is silent.
+/// This host's name servers (resolv.conf(5)), for reporting which of them is unresponsive.
 package struct SystemNameServers: Sendable {
     private let file: String
 
-    /// The system passes over more.
+    /// The system resolver ignores any more.
     private static let most = 3
-    /// A server that works answers the question at once, since it need not ask others.
+    /// A healthy server responds immediately, since the query needs no recursion.
     private static let patience = Duration.milliseconds(500)
 
     package init(file: String = "/etc/resolv.conf") { self.file = file }
 
-    /// Which servers do not answer; `nil` where all do, or none is known. It blocks its thread for up to half a second.
+    /// Which servers do not answer; `nil` if all do, or none is known. It blocks its thread for up to half a second.
     var complaint: String? {
         let silent = Self.silent(of: addresses)
         guard let last = silent.last else { return nil }
@@ -37,7 +37,7 @@ package struct SystemNameServers: Sendable {
         return addresses
     }
 
-    /// Asks all at the same time for the name servers of the root, which each answers in some way.
+    /// Queries all servers in parallel for the name servers of the root, which each answers in some way.
     private static func silent(of servers: [SocketAddress]) -> [String] {
         guard let question = try? DNSMessage(.query, DNSQuestion(name: .root, type: .ns)).encoded() else { return [] }
         var sockets = servers.map { pollfd(fd: ask(question, at: $0), events: Int16(POLLIN), revents: 0) }
@@ -50,7 +50,7 @@ package struct SystemNameServers: Sendable {
             for index in sockets.indices where sockets[index].revents != 0 {
                 var first: UInt8 = 0
                 hasAnswered[index] = recv(sockets[index].fd, &first, 1, Int32(MSG_DONTWAIT)) > 0
-                // Negative descriptors are passed over.
+                // Negative descriptors are skipped.
                 sockets[index].fd = -1
             }
         }
@@ -72,10 +72,10 @@ extension DNSClient {
     /// The TXT records at a name, as a resolver answers them to everyone.
     ///
     /// - Parameters:
-    ///   - name: where they stand.
-    ///   - resolver: the one to ask; `nil` for those of this host, of which the first that answers counts.
-    /// - Returns: the text of each; none where there is no such name.
-    /// - Throws: ``PortError/Code/unavailable`` where no resolver tells.
+    ///   - name: the owner name.
+    ///   - resolver: the one to query; `nil` for those of this host, of which the first that answers counts.
+    /// - Returns: the text of each; none if there is no such name.
+    /// - Throws: ``PortError/Code/unavailable`` if no resolver answers.
     package func texts(at name: DNSName, by resolver: DNSServerAddress? = nil) async throws(PortError) -> [String] {
         let own = SystemNameServers().addresses.compactMap(\.ipAddress).compactMap {
             DNSServerAddress($0.contains(":") ? "[\($0)]" : $0)

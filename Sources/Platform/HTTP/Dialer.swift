@@ -3,7 +3,7 @@ import Domain
 import NIOCore
 import NIOPosix
 
-/// Opens TCP connections within a time limit, and measures the parts.
+/// Opens TCP connections within a time limit, and times each phase.
 package final class Dialer: Sendable {
     /// An open connection. Its owner closes it.
     ///
@@ -13,7 +13,7 @@ package final class Dialer: Sendable {
         package let channel: any NIOCore.Channel
         /// The address that answered.
         package let address: String
-        /// `nil` where no name was looked up.
+        /// `nil` if no name was looked up.
         package let lookUp: Duration?
         package let connect: Duration
     }
@@ -30,7 +30,7 @@ package final class Dialer: Sendable {
     private let group: any EventLoopGroup
     private let resolver: HostResolver
 
-    /// What a connection needs at least, with TLS and an answer, over a long way.
+    /// The minimum time for a connection, with TLS and a response, over a long distance.
     private static let longestReserve = Duration.seconds(3)
 
     package init(
@@ -43,7 +43,7 @@ package final class Dialer: Sendable {
 
     /// Connects to the first address of the host that answers. A slow address does not hold up the next one.
     ///
-    /// A slow look-up leaves time for the connection. Otherwise a healthy server would seem to be down.
+    /// A slow lookup leaves time for the connection. Otherwise a healthy server would seem to be down.
     ///
     /// - Parameters:
     ///   - host: a name or an address.

@@ -25,7 +25,7 @@ extension EventLoopFuture where Value: Sendable {
 }
 
 extension Error {
-    /// One line for people.
+    /// A one-line error message.
     var reason: String {
         if self is TimedOut { return "no answer in time" }
         if let error = self as? ChannelError, case .connectTimeout = error { return "no answer in time" }

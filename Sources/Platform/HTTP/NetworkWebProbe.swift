@@ -4,7 +4,7 @@ import Domain
 import Host
 import Ports
 
-/// Checks the answers of web servers.
+/// Checks the responses of web servers.
 ///
 /// Figures: `dns_ms`, `connect_ms`, `tls_ms`, `first_byte_ms`, `total_ms`, `status`, `body_bytes`,
 /// `certificate_days_left`; each only if the probe came so far. A result that says nothing about the server (an invalid
@@ -14,12 +14,12 @@ package final class NetworkWebProbe: WebProbe {
 
     package init(over client: WebClient) { self.client = client }
 
-    /// For runbooks, which have just changed where names lead: an address from before must not count.
+    /// For runbooks, which have just changed DNS records: a stale address must not be used.
     package init() {
         client = WebClient(dialer: Dialer(resolver: HostResolver(memory: Self.longestMemory)))
     }
 
-    /// Long enough for the next try of a step, when the answer to the first one came too late.
+    /// Long enough for the next try of a step, when the response to the first one came too late.
     private static let longestMemory = Duration.seconds(15)
 
     package func probe(_ request: WebRequest, pinnedAddress: String?) async -> Observation {
@@ -83,7 +83,7 @@ struct ProbeRecord {
         return Observation(outcome: outcome, summary: summary, took: took, figures: figures)
     }
 
-    /// Compares the answer with the expected one.
+    /// Compares the response with the expected one.
     func judge(_ answer: WebAnswer, by request: WebRequest) -> Observation {
         if let trouble = answer.trouble(within: request.timeout) { return observation(of: trouble) }
         guard let status = answer.status else { return observation(.failed, "no answer") }

@@ -9,7 +9,7 @@ package struct Proxies: Hashable, Sendable {
     private let plain: String?
     private let exceptions: [Substring]
 
-    /// Names in small letters are accepted too and have priority, as in curl.
+    /// Names in lower case are accepted too and have priority, as in curl.
     package init(_ environment: [String: String]) {
         func value(_ name: String) -> String? {
             let value = environment[name.lowercased()] ?? environment[name]
@@ -86,7 +86,7 @@ package enum Authorization {
 
     /// For the first line of a file: `USER:PASSWORD`, or the whole header.
     package static func value(in file: [UInt8]) -> String {
-        // Editors of Windows put a mark before the text.
+        // Windows editors prepend a byte-order mark.
         let text = file.trimmingPrefix([0xEF, 0xBB, 0xBF])
         let line = String(decoding: text.prefix { $0 != 0x0A && $0 != 0x0D }, as: UTF8.self)
         let name = "authorization:"

@@ -3,13 +3,13 @@ import NIOCore
 import NIOHTTP1
 import TLS
 
-/// The answer of a web server, as far as it arrived.
+/// The response of a web server, as far as it arrived.
 package struct WebAnswer: Sendable {
     /// How long the TLS handshake took.
     package internal(set) var handshake: Duration?
     /// When the server's certificate expires.
     package internal(set) var certificateEnd: Timestamp?
-    /// From sending the request to the first byte of the answer.
+    /// From sending the request to the first byte of the response.
     package internal(set) var firstByte: Duration?
     package var status: Int?
     var headers = HTTPHeaders()
@@ -25,15 +25,15 @@ package struct WebAnswer: Sendable {
     /// The first value of a header; its name may be written in any case.
     package func header(_ name: String) -> String? { headers.first(name: name) }
 
-    /// All headers whose names begin with this, in small letters.
+    /// All headers whose names begin with this, in lower case.
     package func headers(beginningWith prefix: String) -> [(name: String, value: String)] {
         headers.map { ($0.name.lowercased(), $0.value) }.filter { $0.0.hasPrefix(prefix) }
     }
 
-    /// Why the answer is incomplete; `nil` if it is complete.
+    /// Why the response is incomplete; `nil` if it is complete.
     ///
     /// - Parameter limit: how long it was waited for.
-    /// - Returns: the message for people.
+    /// - Returns: the error message.
     package func trouble(within limit: Duration) -> WebFailure? {
         guard let failure else { return nil }
         guard failure is TimedOut else { return WebFailure(failure, mayHaveArrived: mayHaveArrived) }
@@ -42,9 +42,9 @@ package struct WebAnswer: Sendable {
     }
 }
 
-/// Why a web server was not asked, or gave no complete answer.
+/// Why a request was not sent, or got no complete response.
 package struct WebFailure: Error, Hashable, Sendable {
-    /// One line for people.
+    /// A one-line error message.
     package let message: String
     /// Something on this host failed, which says nothing about the server.
     package let isOurs: Bool

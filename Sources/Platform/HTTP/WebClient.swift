@@ -14,7 +14,7 @@ package final class WebClient: Sendable {
 
         /// The TLS settings for `https` URLs.
         package enum Trust: Sendable {
-            /// The authorities of a file, which is read again when it changes; `nil` for the system's.
+            /// The CAs of a file, which is read again when it changes; `nil` for the system's.
             case file(String?)
             /// Files that their owner keeps up to date.
             case context(TLSContext)
@@ -32,9 +32,9 @@ package final class WebClient: Sendable {
         /// When to give up connecting, if that is sooner than the limit of the whole request.
         package var connectLimit: Duration?
         package var longestBody: Int
-        /// The connection is kept for a while, for the next request to the same server.
+        /// Whether the connection is pooled for the next request to the same server.
         package var keepsConnection: Bool
-        /// Uses the proxies of the environment. Not for checks: the answer of a proxy says nothing about the server.
+        /// Uses the proxies of the environment. Not for checks: the response of a proxy says nothing about the server.
         package var usesProxy: Bool
 
         package init(
@@ -75,7 +75,7 @@ package final class WebClient: Sendable {
         self.proxies = proxies
     }
 
-    /// Sends a request, and waits for the whole answer.
+    /// Sends a request, and waits for the whole response.
     ///
     /// - Throws: why there is none within the limit.
     package func ask(_ question: Question, within limit: Duration) async throws(WebFailure) -> WebAnswer {
@@ -84,12 +84,12 @@ package final class WebClient: Sendable {
         return answer
     }
 
-    /// Sends a request, and waits for the beginning of an answer that arrives in parts.
+    /// Sends a request, and waits for the beginning of a response that arrives in parts.
     ///
     /// - Parameters:
     ///   - question: the request.
     ///   - limit: for the beginning; the rest may take its time.
-    /// - Returns: the answer, which its owner closes.
+    /// - Returns: the response, which its owner closes.
     /// - Throws: why there is none.
     package func open(_ question: Question, within limit: Duration) async throws(WebFailure) -> WebStream {
         let call = try Call(question, proxies)
@@ -104,17 +104,17 @@ package final class WebClient: Sendable {
         }
     }
 
-    /// Closes the idle connections that are kept.
+    /// Closes the pooled idle connections.
     package func close() { kept.close() }
 
-    /// Sends a request, and waits for as much of the answer as arrives within the limit; ``WebAnswer/trouble(within:)``
-    /// tells what it lacks.
+    /// Sends a request, and waits for as much of the response as arrives within the limit;
+    /// ``WebAnswer/trouble(within:)`` reports what is missing.
     ///
     /// - Parameters:
     ///   - question: the request.
     ///   - limit: when to give up.
     ///   - connected: receives a new connection at once.
-    /// - Returns: the answer as far as it arrived.
+    /// - Returns: the response as far as it arrived.
     /// - Throws: why the request could not be sent. The server has done nothing then.
     package func exchange(
         _ question: Question,
@@ -145,7 +145,7 @@ package final class WebClient: Sendable {
         return answer
     }
 
-    /// Sends the request over a kept connection that fits, or over a new one.
+    /// Sends the request over a matching pooled connection, or over a new one.
     private func ask(
         _ call: Call,
         until end: ContinuousClock.Instant,
@@ -231,7 +231,7 @@ struct Call {
     }
 }
 
-/// The loaded trust files, so that a check that runs every second does not load the system's authorities every second.
+/// The loaded trust files, so that a check that runs every second does not load the system's CAs every second.
 final class TrustCache: Sendable {
     private struct Entry {
         let context: TLSContext
@@ -240,7 +240,7 @@ final class TrustCache: Sendable {
 
     private let entries = Mutex<[String: Entry]>([:])
 
-    /// The context that trusts the file, or the system's authorities; it blocks while files are read.
+    /// The context that trusts the file, or the system's CAs; it blocks while files are read.
     ///
     /// - Throws: ``TLSError`` with the code `configuration` when the file is invalid.
     func context(trustFile: String?) throws(TLSError) -> TLSContext {
@@ -259,7 +259,7 @@ final class TrustCache: Sendable {
         return context
     }
 
-    /// The system's authorities have no single file to check.
+    /// The system's CAs have no single file to check.
     private static let longestUse = Duration.seconds(600)
     private static let mostEntries = 64
 }

@@ -5,7 +5,7 @@ import TLS
 
 /// One connection to a web server, from connect to close. It carries one exchange at a time.
 ///
-/// Its owner sends a request with ``send(_:_:within:)``, waits for the answer's ``head()``, and reads the body with
+/// Its owner sends a request with ``send(_:_:within:)``, waits for the response's ``head()``, and reads the body with
 /// ``next()`` until that returns `nil`. Then the connection can carry another request if ``isReusable``. When the
 /// connection ends, the calls that are waiting fail.
 ///
@@ -17,7 +17,7 @@ final class WebConnection: ChannelInboundHandler {
     struct Head: Sendable {
         let status: Int
         let headers: HTTPHeaders
-        /// From sending the request to the first byte of the answer.
+        /// From sending the request to the first byte of the response.
         let firstByte: Duration
     }
 
@@ -63,10 +63,10 @@ final class WebConnection: ChannelInboundHandler {
         self.tls = tls
     }
 
-    /// The last answer is complete, and the server accepts another request.
+    /// The last response is complete, and the server accepts another request.
     var isReusable: Bool { isAnswered && keepsAlive && failure == nil && body.readableBytes == 0 }
 
-    /// Sends a request, and ends the connection when the answer takes longer than the limit.
+    /// Sends a request, and ends the connection when the response takes longer than the limit.
     func send(_ request: HTTPRequestHead, _ bytes: [UInt8], within limit: Duration) {
         guard let context, failure == nil else { return }
         isAnswered = false
@@ -83,7 +83,7 @@ final class WebConnection: ChannelInboundHandler {
         read(true)
     }
 
-    /// The head of the answer, as soon as it has arrived.
+    /// The head of the response, as soon as it has arrived.
     func head() -> EventLoopFuture<Head> {
         if let arrived { return loop.makeSucceededFuture(arrived) }
         if let failure { return loop.makeFailedFuture(failure) }
@@ -190,7 +190,7 @@ extension WebConnection {
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // Many servers close without close_notify. The parser, which learns of the end next, knows whether the answer
+        // Many servers close without close_notify. The parser, which learns of the end next, knows whether the response
         // is complete.
         if let error = error as? TLSError, error.code == .truncated, !isAnswered { return }
         end(with: error)
@@ -205,7 +205,7 @@ extension WebConnection {
 /// The other side closed the connection.
 struct ConnectionEnded: Error {}
 
-/// Completes the line ends in the head of an answer where a server writes only line feeds, as scripts do.
+/// Completes the line ends in the head of a response where a server writes only line feeds, as scripts do.
 ///
 /// Browsers and curl take such answers (RFC 9112, 2.2); the parser behind this handler does not.
 final class BareLineFeeds: ChannelDuplexHandler {
@@ -217,7 +217,7 @@ final class BareLineFeeds: ChannelDuplexHandler {
     private var isLineEmpty = true
     private var isAfterReturn = false
 
-    /// The next that comes is the head of the answer to this.
+    /// The next that comes is the head of the response to this.
     func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
         isInHead = true
         context.write(data, promise: promise)

@@ -18,7 +18,7 @@ struct WebLink: Sendable {
     ///   - context: for TLS; `nil` without.
     ///   - place: what later requests must have in common with this one.
     ///   - connectLimit: for the tunnel of a proxy, and for TLS.
-    ///   - limit: for the whole answer.
+    ///   - limit: for the whole response.
     /// - Returns: the connection.
     /// - Throws: why there is none.
     static func start(
@@ -110,7 +110,7 @@ struct WebLink: Sendable {
     }
 }
 
-/// An answer that arrives in parts.
+/// A response that arrives in parts.
 package struct WebStream: Sendable {
     package let status: Int
     let link: WebLink
@@ -149,7 +149,7 @@ final class KeptLinks: Sendable {
 
     private let links = Mutex<[Place: [WebLink]]>([:])
 
-    /// The one that was used last, so that the others can expire.
+    /// The most recently used connection, so that the others can expire.
     func link(to place: Place) -> WebLink? {
         links.withLock { links in
             while let link = links[place]?.popLast() {
@@ -183,6 +183,6 @@ final class KeptLinks: Sendable {
 
     /// Shorter than the time after which most servers and firewalls drop an idle connection.
     private static let longestRest = Duration.seconds(30)
-    /// To one server: as many as are asked at a time when the objects of a bucket are restored.
+    /// Per server: the number of concurrent requests when a bucket's objects are restored.
     private static let most = 64
 }

@@ -13,7 +13,7 @@ package final class WebServer: Sendable {
         package var method: String
         /// Path and query.
         package var target: String
-        /// By their names in small letters; the values of one name have a comma between them.
+        /// By their names in lower case; the values of one name have a comma between them.
         package var headers: [String: String] = [:]
         package var body: [UInt8] = []
         /// The IP address that it has come from.
@@ -25,8 +25,8 @@ package final class WebServer: Sendable {
         package var contentType: String
         package var headers: [String: String]
         package var body: String
-        /// Makes the body go on until this gives `nil`. The next piece is asked for when the last has been sent, so a slow reader
-        /// costs no memory.
+        /// Streams the body until this returns `nil`. The next chunk is requested once the last was sent, so a slow
+        /// reader costs no memory.
         package var more: (@Sendable () async -> String?)?
 
         package init(
@@ -67,7 +67,7 @@ package final class WebServer: Sendable {
     ///   - port: 0 for any free one.
     ///   - mostConnections: those above are closed at once.
     ///   - mostFromOneAddress: the same for those of one peer.
-    ///   - longestBody: a connection that sends more is told so, and closed.
+    ///   - longestBody: a connection that sends more gets an error, and is closed.
     ///   - tls: what encrypts new connections; `nil` for plain HTTP.
     ///   - group: where it runs.
     ///   - refusal: answers a request that is too large or malformed.
@@ -109,7 +109,7 @@ package final class WebServer: Sendable {
                     try pipeline.addHandler(RequestHandler(longestBody: longestBody, refusal: refusal, answer: answer))
                 }
             }
-        // The system's resolver refuses `::` where no interface has IPv6.
+        // The system's resolver refuses `::` if no interface has IPv6.
         let address = try? SocketAddress(ipAddress: host, port: port)
         do {
             return WebServer(
@@ -120,7 +120,7 @@ package final class WebServer: Sendable {
         }
     }
 
-    /// Room for the cookies of other programs and proxies on the same host.
+    /// Space for the cookies of other programs and proxies on the same host.
     fileprivate static let longestHead = 64 * 1024
 
     package var port: Int { listener.localAddress?.port ?? 0 }
@@ -224,13 +224,14 @@ private final class RequestHandler: ChannelInboundHandler {
         }
     }
 
-    /// NIO holds a parser's error back until the answer to the request before it is complete.
+    /// NIO holds a parser's error back until the response to the request before it is complete.
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         guard let error = error as? HTTPParserError else { return context.close(promise: nil) }
         refuse(error == .headerOverflow ? .headTooLarge(limit: WebServer.longestHead) : .malformed, context)
     }
 
-    /// The connection lingers: closing it while the client still sends would reset it, and the client would lose the answer.
+    /// The connection lingers: closing it while the client still sends would reset it, and the client would lose the
+    /// response.
     private func refuse(_ fault: RequestFault, _ context: ChannelHandlerContext) {
         guard !hasRefused else { return }
         (hasRefused, body) = (true, [])
@@ -285,7 +286,7 @@ private final class RequestHandler: ChannelInboundHandler {
         written.whenComplete { _ in channel.close(promise: nil) }
     }
 
-    /// One limit for idle connections, for requests that trickle in, and for answers.
+    /// One limit for idle connections, for requests that trickle in, and for responses.
     private func restartTimer(_ context: ChannelHandlerContext, in wait: TimeAmount = RequestHandler.longestWait) {
         timer?.cancel()
         let channel = context.channel

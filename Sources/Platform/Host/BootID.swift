@@ -9,7 +9,7 @@ package struct BootID: Hashable, Sendable, CustomStringConvertible {
 
     /// The current boot.
     ///
-    /// - Throws: ``PortError/Code/unavailable`` where the kernel does not provide it.
+    /// - Throws: ``PortError/Code/unavailable`` if the kernel does not provide it.
     package static func current() throws(PortError) -> BootID {
         guard let file = fopen(path, "re") else {
             throw PortError(.unavailable, "\(path) cannot be read: mount /proc")

@@ -3,7 +3,8 @@ import FoundationEssentials
 
 /// The TCP sockets of this network namespace (proc_net(5)). Reading them blocks, and takes long on a busy host.
 package enum HostSockets {
-    /// Whether the process that has a socket at an address and port also listens on one of some ports; `nil` where no process has one.
+    /// Whether the process that has a socket at an address and port also listens on one of some ports; `nil` if no
+    /// process has one.
     package static func ownerListens(on ports: [UInt16], whoHas address: InternetAddress, port: UInt16) -> Bool? {
         let sockets = ["tcp", "tcp6"].flatMap { table in
             String(decoding: TextFile.bytes("/proc/net/\(table)", atMost: longestTable) ?? [], as: UTF8.self).split(

@@ -3,15 +3,15 @@ import Glibc
 
 /// The code and constants of this program and its libraries, as they are in their files.
 package enum ProgramText {
-    /// Gives the memory back that only the start needed, once that is over, and from then on keeps what is used: a host that is short of
-    /// memory would otherwise evict the code that renews leases. Without CAP_IPC_LOCK nothing is kept.
+    /// Releases the memory that only start-up needed, and from then on locks the pages in use: a host under memory
+    /// pressure would otherwise evict the code that renews leases. Without CAP_IPC_LOCK nothing is locked.
     package static func settleAfterStart() async {
         guard (try? await Task.sleep(for: startTime)) != nil else { return }
         release()
         _ = holdfast_lock_used_pages()
     }
 
-    /// What is needed again comes back by itself, from the files.
+    /// Pages that are needed again are faulted back in from the files.
     static func release() {
         // While this runs, no library can be unloaded.
         _ = holdfast_iterate_objects(

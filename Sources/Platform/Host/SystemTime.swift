@@ -37,7 +37,7 @@ package struct SystemTime: TimeSource {
     }
 }
 
-/// For work that looks often, but prints only every few seconds.
+/// Rate-limits the output of work that polls often.
 package struct Pace: Sendable {
     private var last: ContinuousClock.Instant?
 

@@ -13,7 +13,7 @@ package final class SystemdServiceManager: ServiceManager {
     package init(_ notifier: ServiceNotifier = ServiceNotifier()) { self.notifier = notifier }
 
     package func loopRan() {
-        // A tenth of the interval allows for some lost messages.
+        // Notifying at a tenth of the interval tolerates some lost messages.
         guard let interval = notifier.watchdogInterval, isDue(lastLoop, after: interval / 10) else { return }
         notifier.watchdog()
     }
@@ -47,7 +47,7 @@ package struct ServiceNotifier: Sendable {
     package let watchdogInterval: Duration?
     private let socketPath: String?
 
-    /// - Parameter environment: a look-up of environment variables; by default those of the process.
+    /// - Parameter environment: a lookup of environment variables; by default those of the process.
     package init(environment: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
         // sd_notify accepts only absolute paths and abstract names.
         let path = environment("NOTIFY_SOCKET").flatMap { $0.hasPrefix("/") || $0.hasPrefix("@") ? $0 : nil }

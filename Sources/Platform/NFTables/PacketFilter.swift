@@ -2,7 +2,7 @@ import CNFTables
 import Domain
 import Glibc
 
-/// Why the kernel did not do what it was asked.
+/// Why the kernel rejected a request.
 package struct FilterFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// A value of `errno`.
     package let code: Int32
@@ -49,7 +49,7 @@ package final class PacketFilter {
     /// Makes all changes at one instant, or none.
     package func commit(_ changes: [Change]) throws(FilterFailure) { try send(changes, commits: true) }
 
-    /// Asks whether the changes could be made, and makes none.
+    /// Checks whether the changes could be made, and makes none.
     package func check(_ changes: [Change]) throws(FilterFailure) { try send(changes, commits: false) }
 
     private func send(_ changes: [Change], commits: Bool) throws(FilterFailure) {
@@ -65,7 +65,7 @@ package final class PacketFilter {
 
     // MARK: Reading
 
-    /// The rules of a table as text that is only good for comparing; `nil` where it is missing or dormant.
+    /// The rules of a table as text that is only good for comparing; `nil` if it is missing or dormant.
     package func rules(of table: Table) throws(FilterFailure) -> [String]? {
         var isAwake = false
         try ask(try .table(NFT_MSG_GETTABLE, table)) { answer in
@@ -97,14 +97,14 @@ package final class PacketFilter {
         package let expiresIn: Duration?
     }
 
-    /// The element with that key; `nil` where it has expired, or it or its set is missing.
+    /// The element with that key; `nil` if it has expired, or it or its set is missing.
     package func element(_ key: [UInt8], of set: TimedSet, in table: Table) throws(FilterFailure) -> Element? {
         var found: [Element] = []
         try ask(try .elements(NFT_MSG_GETSETELEM, set, table, key: key)) { found += Self.elements(in: $0) }
         return found.first
     }
 
-    /// All elements that have not expired; none where the set is missing.
+    /// All elements that have not expired; none if the set is missing.
     package func elements(of set: TimedSet, in table: Table) throws(FilterFailure) -> [Element] {
         try dump(try .elements(NFT_MSG_GETSETELEM, set, table, flags: NLM_F_DUMP), Self.elements(in:))
     }
@@ -201,7 +201,7 @@ package final class PacketFilter {
 
     /// The kernel sends dumps in parts of at most 32 KiB.
     private static let longestAnswer = 32_768
-    /// Room for about 40,000 rules.
+    /// Space for about 40,000 rules.
     private static let longestTransaction: Int32 = 16 << 20
     private static let longestRule = 1024
     private static let mostDumps = 20

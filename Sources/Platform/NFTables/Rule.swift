@@ -174,7 +174,7 @@ extension RuleTerm {
 /// Where each expression leaves its result for the next one.
 private let register = NFT_REG_1.rawValue
 
-// libnftnl's expressions; `nil` where there was no memory for one.
+// libnftnl's expressions; `nil` if there was no memory for one.
 extension OpaquePointer? {
     fileprivate static func expression(_ name: String, _ numbers: [Int: UInt32]) -> Self {
         guard let expression = nftnl_expr_alloc(name) else { return nil }

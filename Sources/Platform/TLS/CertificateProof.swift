@@ -1,16 +1,16 @@
 import Cryptography
 import NIOCore
 
-/// Proves the holder of a certificate without a network connection: the holder completes a handshake in memory with a
-/// peer of the cluster.
+/// Verifies the holder of a certificate without a network connection: the holder completes an in-memory handshake with
+/// a peer of the cluster.
 package enum CertificateProof {
     /// Returns the holder's identity.
     ///
     /// - Parameters:
     ///   - holder: the certificate and the key to prove.
     ///   - judge: the side whose trust and revocation lists apply.
-    /// - Returns: the verified handshake: the certificate comes from a trusted authority and is valid, and the holder
-    ///   has its key.
+    /// - Returns: the verified handshake: the certificate comes from a trusted CA and is valid, and the holder has its
+    ///   key.
     /// - Throws: ``TLSError`` with the reason why it is refused.
     package static func prove(_ holder: TLSContext, to judge: TLSContext) throws(TLSError) -> TLSHandshakeCompleted {
         let client = try TLSSession(context: holder, role: .client(expecting: nil))

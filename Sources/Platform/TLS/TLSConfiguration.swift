@@ -4,7 +4,7 @@ import Glibc
 
 /// The files and rules for one side of TLS connections (RFC 8446).
 package struct TLSConfiguration: Hashable, Sendable {
-    /// The identity of this side: a certificate with its intermediate authorities, and its key; both PEM.
+    /// The identity of this side: a certificate with its intermediate CAs, and its key; both PEM.
     package struct Identity: Hashable, Sendable {
         package let certificateFile: String
         package let keyFile: String
@@ -15,7 +15,7 @@ package struct TLSConfiguration: Hashable, Sendable {
         }
     }
 
-    /// The authorities that the peer's certificate may come from.
+    /// The CAs that the peer's certificate may come from.
     package enum Trust: Hashable, Sendable {
         /// Only those of a PEM file.
         case file(String)
@@ -33,13 +33,14 @@ package struct TLSConfiguration: Hashable, Sendable {
     /// `nil` for a client without a certificate.
     package let identity: Identity?
     package let trust: Trust
-    /// A PEM file of revocation lists, each signed by a trusted authority; `nil` without revocation lists.
+    /// A PEM file of revocation lists, each signed by a trusted CA; `nil` without revocation lists.
     package let revocationListFile: String?
     package let minimumVersion: Version
-    /// Whether each certificate of the trust file counts by itself, as with curl: also an intermediate authority, or the server's own.
+    /// Whether each certificate of the trust file counts by itself, as with curl: also an intermediate CA, or the
+    /// server's own.
     var needsNoRoot = false
 
-    /// Both sides show certificates of the cluster's own authority; TLS 1.3 only.
+    /// Both sides show certificates of the cluster's own CA; TLS 1.3 only.
     package static func mutual(
         identity: Identity,
         trustFile: String,
@@ -101,8 +102,8 @@ extension TLSConfiguration {
 package enum TLSRole: Hashable, Sendable {
     /// Waits for a client, which must show a trusted certificate unless the server trusts everyone.
     case server
-    /// Starts the handshake. The server's certificate must come from a trusted authority and contain the name. Without
-    /// a name the owner must check ``TLSHandshakeCompleted/peerURIs``; that is for a cluster's own authority only.
+    /// Starts the handshake. The server's certificate must come from a trusted CA and contain the name. Without a name
+    /// the owner must check ``TLSHandshakeCompleted/peerURIs``; that is for a cluster's own CA only.
     case client(expecting: ServerName?)
 }
 

@@ -11,7 +11,7 @@ package final class TLSContext: @unchecked Sendable {
     package let configuration: TLSConfiguration
     /// This side's certificate; `nil` for a client without one.
     package let certificate: Certificate?
-    /// The authorities of the trust file; empty when the system's are trusted.
+    /// The CAs of the trust file; empty when the system's are trusted.
     package let authorities: [Certificate]
     package let revocationLists: [RevocationList]
     /// The versions of the files that were read.
@@ -52,9 +52,10 @@ package final class TLSContext: @unchecked Sendable {
         SSL_CTX_set_options(pointer, holdfast_SSL_OP_NO_COMPRESSION)
         SSL_CTX_set_num_tickets(pointer, 0)
         holdfast_SSL_CTX_set_session_cache_mode(pointer, Int(SSL_SESS_CACHE_OFF))
-        // An idle connection releases its two buffers of 16 KiB, and a server tells its time (``TLSHandshakeCompleted/serverTime``).
+        // An idle connection releases its two buffers of 16 KiB, and a server sends its time
+        // (``TLSHandshakeCompleted/serverTime``).
         holdfast_SSL_CTX_set_mode(pointer, Int(SSL_MODE_RELEASE_BUFFERS | SSL_MODE_SEND_SERVERHELLO_TIME))
-        // Looking for intermediate authorities to send costs a third of every handshake.
+        // Looking for intermediate CAs to send costs a third of every handshake.
         if !authorities.isEmpty, authorities.allSatisfy({ $0.issuer == $0.subject }) {
             holdfast_SSL_CTX_set_mode(pointer, Int(SSL_MODE_NO_AUTO_CHAIN))
         }
@@ -86,8 +87,8 @@ package final class TLSContext: @unchecked Sendable {
         }
     }
 
-    /// Problems for people to fix: certificates that expire before `now + ahead`, and lists that are overdue, early or
-    /// missing.
+    /// Problems for operators to fix: certificates that expire before `now + ahead`, and lists that are overdue, early
+    /// or missing.
     package func warnings(at now: Timestamp, ahead: Duration) -> [TLSWarning] {
         certificateWarnings(before: now + ahead) + revocationListWarnings(at: now)
     }
@@ -122,7 +123,7 @@ package final class TLSContext: @unchecked Sendable {
         }
     }
 
-    /// A server needs an identity, and a client that trusts all web authorities must know the name of its server.
+    /// A server needs an identity, and a client that trusts all web CAs must know the name of its server.
     func checkFits(_ role: TLSRole) throws(TLSError) {
         switch (role, configuration.trust) {
         case (.server, _) where configuration.identity == nil:
@@ -170,13 +171,13 @@ package final class ReloadableTLS: Sendable {
     }
 }
 
-/// A problem that does not stop TLS yet, but that people must fix.
+/// A problem that does not stop TLS yet, but that operators must fix.
 package enum TLSWarning: Hashable, Sendable, CustomStringConvertible {
     /// One of this side's certificates expires soon, or has expired.
     case certificateEnds(file: String, subject: String, at: Timestamp)
     /// A revocation list is past its next update. What it revokes stays refused; later revocations are unknown.
     case revocationListOverdue(file: String, issuer: String, since: Timestamp)
-    /// A revocation list comes from the future, so a clock is wrong. It applies all the same.
+    /// A revocation list comes from the future, so a clock is wrong. It applies anyway.
     case revocationListEarly(file: String, issuer: String, until: Timestamp)
     /// There are revocation lists, but none for this trusted authority: none of its certificates can be revoked.
     case noRevocationList(file: String, issuer: String)

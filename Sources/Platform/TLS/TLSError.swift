@@ -12,7 +12,7 @@ package struct RefusedCertificate: Hashable, Sendable {
     }
 }
 
-/// A TLS failure, described in one line for people.
+/// A TLS failure, described in one line.
 package struct TLSError: Error, Hashable, Sendable, CustomStringConvertible {
     package enum Code: String, Hashable, Sendable, CaseIterable {
         /// This side's own files or settings are invalid and must be fixed.

@@ -129,7 +129,7 @@ extension TLSHandler {
 
     private func decrypt(_ context: ChannelHandlerContext) {
         guard case .open = phase else { return }
-        // Room for all of it, and for libssl to find that there is no more.
+        // Space for all of it, and for libssl to find that there is no more.
         let room = session.wire.inbound.readableBytes + 512
         var plaintext = context.channel.allocator.buffer(capacity: room)
         let readEnd = session.read(into: &plaintext)
@@ -400,7 +400,7 @@ package struct TLSHandshakeCompleted: Hashable, Sendable {
     package let version: String
     /// Problems that were accepted although they should be fixed.
     package let warnings: [TLSWarning]
-    /// The server's wall clock at its first message, in whole seconds. Servers of other programs tell random times.
+    /// The server's wall clock at its first message, in whole seconds. Servers of other programs send random times.
     package let serverTime: Timestamp
 
     /// The peer's identities, for example `spiffe://prod/agent/us-east-1/a1`.

@@ -22,7 +22,7 @@ final class TLSSession {
     let wire = Wire()
     /// Why the peer's certificate was refused.
     private var refusal: String?
-    /// That certificate, where people can tell from it what to do.
+    /// That certificate, if it helps operators to find the fix.
     private var refused: RefusedCertificate?
     /// Problems that the verification accepted although they should be fixed.
     private var warnings: [TLSWarning] = []
@@ -150,7 +150,7 @@ final class TLSSession {
 }
 
 extension TLSSession {
-    /// Judges each complaint of libssl about the peer's certificate, and keeps it as a text for people.
+    /// Evaluates each libssl verification error for the peer's certificate, and records it as a message.
     static let verification: SSL_verify_cb = { isFine, store in
         guard isFine != 1 else { return 1 }
         let ssl = X509_STORE_CTX_get_ex_data(store, SSL_get_ex_data_X509_STORE_CTX_idx())
@@ -162,13 +162,13 @@ extension TLSSession {
         return verdict == X509_V_OK ? 1 : 0
     }
 
-    /// The result for libssl, which it also sends to the peer: its own complaint or none.
+    /// The result for libssl, which it also sends to the peer: its own error code, or none.
     private func judge(_ complaint: Int32, _ pointer: OpaquePointer?) -> Int32 {
         guard let pointer, let certificate = try? Certificate(pointer) else {
             refusal = "the peer's certificate is refused: \(Self.text(of: complaint))"
             return complaint
         }
-        // A list that libssl rejects, for example after an authority got a new key, still says what is revoked.
+        // A list that libssl rejects, for example after a CA got a new key, still says what is revoked.
         let error = context.isRevoked(certificate) ? X509_V_ERR_CERT_REVOKED : complaint
         guard let warning = warning(about: certificate, error) else {
             refusal = reason(against: certificate, error)
@@ -178,7 +178,8 @@ extension TLSSession {
         return X509_V_OK
     }
 
-    /// Keeps whose certificate was refused. libssl has checked its signature before its time, and a revoked one is in our own lists.
+    /// Records whose certificate was refused. libssl has checked its signature before its validity period, and a
+    /// revoked one is in our own lists.
     private func noteRefused(_ pointer: OpaquePointer?, _ error: Int32) {
         guard let pointer, let certificate = try? Certificate(pointer) else { return }
         let validity = certificate.validity

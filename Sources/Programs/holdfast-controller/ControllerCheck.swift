@@ -8,15 +8,16 @@ import StoreEtcd
 import StoreSQLite
 import TLS
 
-/// holdfast-controller --check: tries what controller.yaml names, and starts nothing. A controller that runs is not disturbed.
+/// holdfast-controller --check: verifies what controller.yaml references, and starts nothing. A running controller is
+/// not disturbed.
 struct ControllerCheck {
     private let path: String
 
     init(of path: String) { self.path = path }
 
-    /// Prints a line for each thing.
+    /// Prints a line for each item.
     ///
-    /// - Returns: whether a controller can work by this file.
+    /// - Returns: whether a controller can run with this file.
     func run() async -> Bool {
         var report = SetupReport(of: path)
         report.add(takeRightsOfService())
@@ -69,7 +70,7 @@ struct ControllerCheck {
             }
         }
         if let url = keys.deadMan?.url {
-            // A request would say that a leader lives.
+            // Only validate the URL: a request would signal that a leader is alive.
             let isValid = WebAddress(url) != nil
             report.add(
                 isValid
@@ -92,7 +93,7 @@ struct ControllerCheck {
 
     private static let serviceUser = "holdfast"
 
-    /// Each member by itself: with one of them down, the others answer.
+    /// Checks each member individually: otherwise the others would mask one that is down.
     private func members(of section: EtcdSection, _ file: ControllerFile) async throws(PortError) -> [SetupFinding] {
         let settings = try section.settings
         var findings: [SetupFinding] = []

@@ -8,7 +8,7 @@ import TLS
 /// controller.yaml.
 typealias ControllerConfiguration = SideBySide<ControllerKeys, ControllerFile.Section>
 
-/// What only the controller itself needs of it.
+/// The keys that only the controller itself needs.
 struct ControllerKeys: Codable {
     /// The region of this controller; its certificate does not say it.
     var region: RegionID?
@@ -16,13 +16,13 @@ struct ControllerKeys: Codable {
     /// The address for operators, if it differs from the one it listens on.
     var advertise: String?
     var mostSimultaneousFailovers: Int?
-    /// How long after its leadership was confirmed it may still call what nothing fences.
+    /// How long after leadership was confirmed it may still make unfenced calls.
     var effectWindow: ConfiguredDuration?
     /// The URL that the leader requests regularly, so that an outside service notices when there is no leader.
     var deadMan: DeadManConfiguration?
-    /// Gives pages links by which people acknowledge them.
+    /// Adds acknowledgement links to pages.
     var links: LinksConfiguration?
-    /// Where monitoring systems ask.
+    /// The listen address for monitoring systems.
     var statusListen: String?
     /// Where it keeps backups of the journal.
     var backupDirectory: ConfiguredPath?
@@ -33,13 +33,13 @@ struct ControllerKeys: Codable {
     }
 
     struct LinksConfiguration: Codable {
-        /// Where people reach the controllers, or this one.
+        /// The external URL of the controllers, or of this one.
         var url: String
-        /// What all controllers know, and no one else.
+        /// The secret that all controllers share.
         var secretFile: ConfiguredPath
-        /// Where browsers or a reverse proxy ask.
+        /// The listen address for browsers or a reverse proxy.
         var listen: String?
-        /// What browsers get; a reverse proxy has its own.
+        /// The server certificate; not needed behind a reverse proxy.
         var certificate: ConfiguredPath?
         var key: ConfiguredPath?
 
@@ -104,7 +104,7 @@ extension ControllerKeys.LinksConfiguration {
         }
     }
 
-    /// The certificate for browsers, loaded; `nil` where a reverse proxy has one.
+    /// The certificate for browsers, loaded; `nil` if a reverse proxy has one.
     var tls: ReloadableTLS? {
         get throws(PortError) {
             guard let identity = try identity else { return nil }

@@ -18,7 +18,7 @@ import OnCallCalendars
 import Endpoints
 import TLS
 
-/// holdfast-controller: watches, votes, and as leader acts.
+/// holdfast-controller: monitors, votes and, as leader, runs recovery.
 @main
 struct ControllerProgram: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -120,7 +120,7 @@ struct ControllerProgram: AsyncParsableCommand {
         try await store.close()
     }
 
-    /// A controller is needed without its metrics too, when another program has their port.
+    /// The controller must keep running without metrics if their port is in use.
     private func serve(
         metricsOf controller: Controller,
         at place: NetworkAddress,
@@ -135,7 +135,7 @@ struct ControllerProgram: AsyncParsableCommand {
         }
     }
 
-    /// The pages behind links. A controller is needed without them too, when their port or their certificate cannot be used.
+    /// Serves the acknowledgement links. The controller must keep running if their port or certificate is unusable.
     private func serve(
         _ keys: ControllerKeys.LinksConfiguration?,
         _ links: PageLinks?,

@@ -12,7 +12,8 @@ enum ControllerStore {
     case sqlite(SQLiteCoordinationStore)
     case etcd(EtcdCoordinationStore, SQLiteJournalCopy)
 
-    /// Takes the lock on the data directory. An etcd is first asked when the controller registers, unless the store moves there now.
+    /// Takes the lock on the data directory. etcd is first contacted when the controller registers, unless the store
+    /// moves there now.
     static func open(
         _ file: ControllerFile,
         under supervisor: any ServiceManager,
@@ -47,7 +48,7 @@ enum ControllerStore {
         return .etcd(store, copy)
     }
 
-    /// Returns whether there was a store to move.
+    /// Returns whether there was a store to migrate.
     private static func move(
         _ directory: StoreDirectory,
         into settings: EtcdSettings,
@@ -127,7 +128,7 @@ enum ControllerStore {
 }
 
 extension ControllerFile {
-    /// The same for all processes that the lock on this data directory keeps apart, and another on a clone of the host.
+    /// Equal for all processes that this data directory's lock mutually excludes, and different on a clone of the host.
     var instance: String? {
         guard let boot = try? BootID.current(), let directory = StoreDirectory(dataDirectory.path).fileNumber else {
             return nil

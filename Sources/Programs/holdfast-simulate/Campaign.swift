@@ -12,7 +12,7 @@ final class Campaign: Sendable {
     let count: UInt64?
     let limit: Duration?
     let span: Duration
-    /// The only clusters that are played; `nil` for all.
+    /// Runs only clusters of this size; `nil` for all.
     let size: ClusterSize?
     private let totals = Mutex(Totals())
     private let began = ContinuousClock.now
@@ -27,7 +27,8 @@ final class Campaign: Sendable {
 
     var failures: UInt64 { totals.withLock { $0.failures } }
 
-    /// - Parameter jobs: how many seeds run at the same time. Each has its own world, so that equal seeds give equal runs.
+    /// - Parameter jobs: how many seeds run at the same time. Each has its own simulation, so that equal seeds give
+    ///   equal runs.
     func run(jobs: Int) {
         DispatchQueue.concurrentPerform(iterations: jobs) { _ in
             while let seed = nextSeed() { take(SeededRun(seed: seed, span: span)) }
@@ -60,7 +61,7 @@ final class Campaign: Sendable {
         }
     }
 
-    /// People who wait see how far it is; a pipe gets the result only.
+    /// Shows progress on a terminal; a pipe gets only the result.
     private func showProgress() {
         let took = ContinuousClock.now - began
         guard isatty(2) == 1, let line = totals.withLock({ $0.progress(after: took) }) else { return }
@@ -80,7 +81,7 @@ struct ClusterSize: ExpressibleByArgument {
         self.agents = agents
     }
 
-    /// Whether any of the first seeds has it: what they do not draw, none does.
+    /// Whether any of the first seeds draws this size; if none does, no seed will.
     var isEverDrawn: Bool { (1...10_000).contains { fits(seed: $0) } }
 
     func fits(seed: UInt64) -> Bool {
@@ -115,7 +116,7 @@ struct Totals {
         holds += report.holds
     }
 
-    /// How far it is, not oftener than every other second.
+    /// A progress line, at most every two seconds.
     mutating func progress(after took: Duration) -> String? {
         guard took - lastProgress > .seconds(2) else { return nil }
         lastProgress = took

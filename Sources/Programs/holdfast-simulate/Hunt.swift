@@ -2,11 +2,11 @@ import ArgumentParser
 import Domain
 import Simulation
 
-/// Leaves out one clause of the contract, and runs seeds until a checker notices.
+/// Omits one clause of the safety contract, and runs seeds until a checker detects it.
 struct Hunt {
     private let bug: PlantedBug
 
-    /// A control strikes as for the bug, but leaves no clause out.
+    /// A control run injects the same faults as for the bug, but omits no clause.
     init(_ name: String, isControl: Bool) throws {
         guard let bug = PlantedBug(rawValue: name) else {
             throw ValidationError("there is no bug \(name); see --list-bugs")

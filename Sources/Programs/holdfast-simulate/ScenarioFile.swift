@@ -18,8 +18,8 @@ struct ScenarioFile {
         script = try Script(text: String(contentsOfFile: path, encoding: .utf8), file: path)
     }
 
-    /// - Parameter isTraced: tell everything that happens, not only what is important.
-    /// - Returns: whether it came as expected.
+    /// - Parameter isTraced: print every event, not only the important ones.
+    /// - Returns: whether the outcome was as expected.
     func play(isTraced: Bool) -> Bool {
         let report = ScenarioRun(script, tell: Trace.printer(if: isTraced)).run()
         if isTraced { print() }

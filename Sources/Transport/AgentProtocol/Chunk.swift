@@ -1,6 +1,6 @@
 import Domain
 
-/// A piece of a longer document: an operator's request, or its answer (handbook, 4.1).
+/// A piece of a longer document: an operator's request, or its response (handbook, 4.1).
 package struct Chunk: Hashable, Sendable {
     /// The operator's number for the request, unique within a connection.
     package var request: UInt64

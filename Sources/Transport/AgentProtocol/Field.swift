@@ -63,7 +63,7 @@ enum Field {
         return try Field.duration(duration, field)
     }
 
-    /// A text for people. Characters that would move a terminal's cursor become spaces.
+    /// Human-readable text. Characters that would move a terminal's cursor become spaces.
     static func text(_ text: String, _ field: String) throws(FieldFault) -> String {
         guard text.utf8.count <= ProtocolLimits.longestText else {
             throw FieldFault(field, "is longer than \(ProtocolLimits.longestText) bytes")
@@ -191,7 +191,7 @@ protocol WireReadable {
 
 extension String {
     /// The text with a space for every character that would break a line, move a terminal's cursor or change the
-    /// direction of writing: texts of agents are shown on the terminals of people who give orders.
+    /// direction of writing: texts of agents are shown on the terminals of operators who issue commands.
     package var withoutControlCharacters: String {
         guard unicodeScalars.contains(where: \.isControlling) else { return self }
         var cleaned = UnicodeScalarView()

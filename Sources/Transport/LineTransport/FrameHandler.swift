@@ -24,7 +24,7 @@ final class FrameHandler: ChannelDuplexHandler {
     /// - Parameter mostChecks: how many the other side took in its last connection.
     init(mostChecks: Int = AgentReport.guaranteedChecks) { memory = ReportMemory(mostChecks: mostChecks) }
 
-    /// How many checks the other side takes in one message, as far as it has said so.
+    /// How many checks the peer accepts in one message, as far as it has advertised.
     var mostChecks: Int { memory.mostChecks }
 
     func handlerAdded(context: ChannelHandlerContext) { self.context = context }

@@ -6,7 +6,7 @@ final class Inbox<Event: Sendable>: Sendable {
     fileprivate struct State {
         var queue: InboxQueue<Event>
         var reader: CheckedContinuation<[Event]?, Never>?
-        /// The sources that deliver soon, together with the events that come until then.
+        /// The sources with a scheduled delivery, which will include the events that arrive until then.
         var gathering: Set<ObjectIdentifier> = []
         /// One of them has delivered: the reader gets all events at once.
         var isDue = false
@@ -14,7 +14,7 @@ final class Inbox<Event: Sendable>: Sendable {
         var isFinished = false
     }
 
-    /// What a reader gets, and who may read on then.
+    /// What a reader gets, and the sources that may then resume reading.
     fileprivate struct Delivery {
         let reader: CheckedContinuation<[Event]?, Never>
         var events: [Event]?
@@ -32,7 +32,7 @@ final class Inbox<Event: Sendable>: Sendable {
         state = Mutex(State(queue: InboxQueue(capacity: capacity, capacityPerSource: capacityPerSource)))
     }
 
-    /// Adds an event. Returns whether the source may read on. If not, it is told when there is room.
+    /// Adds an event. Returns whether the source may keep reading. If not, it is notified when there is space.
     func push(
         _ event: Event,
         from source: ConnectionID,
@@ -112,10 +112,10 @@ extension Inbox.State {
 
 /// Where events of an inbox come from.
 protocol ReadResuming: AnyObject, Sendable {
-    /// Calls this when more events may have come, which then need no call of their own.
+    /// Schedules a delivery after a short delay, so that events that arrive meanwhile are batched with it.
     func soon(_ deliver: @escaping @Sendable () -> Void)
 
-    /// It has stopped reading because the inbox was full, and there is room again.
+    /// It has stopped reading because the inbox was full, and there is space again.
     ///
     /// Called on any thread, at least once each time the inbox was full.
     func resumeReading()
@@ -148,8 +148,8 @@ struct InboxQueue<Event> {
         count >= capacity || counts[source, default: 0] >= capacityPerSource
     }
 
-    /// Adds an event even to a full queue: the source was told to stop, and has few events left. A report replaces a
-    /// pending one of the same source.
+    /// Adds an event even to a full queue: the source was paused, and has few events left. A report replaces a pending
+    /// one of the same source.
     mutating func append(_ event: Event, from source: ConnectionID, isReport: Bool) {
         if isReport { forgetOlderReport(of: source) }
         slots.append(Slot(source: source, event: event))

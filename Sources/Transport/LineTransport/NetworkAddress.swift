@@ -51,14 +51,14 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         return NetworkAddress(host: "::", port: port)
     }
 
-    /// An address is taken as it is: the system's resolver refuses `::` where no interface has IPv6.
+    /// An address is taken as it is: the system's resolver refuses `::` if no interface has IPv6.
     func listening() throws -> SocketAddress {
         try (try? SocketAddress(ipAddress: host, port: port)) ?? .makeAddressResolvingHost(host, port: port)
     }
 
     /// Refuses an address on which no server could listen now. It takes the port for an instant, and never listens there.
     ///
-    /// - Throws: ``PortError/Code/conditionFailed`` where another program has it, otherwise ``PortError/Code/rejected``.
+    /// - Throws: ``PortError/Code/conditionFailed`` if another program has it, otherwise ``PortError/Code/rejected``.
     package func requireFree() throws(PortError) {
         do {
             let address = try listening()
@@ -78,7 +78,7 @@ package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Why a connection failed, for people: what happened and what to check.
+/// Why a connection failed: what happened and what to check.
 struct NetworkFailure: CustomStringConvertible {
     private let error: any Error
 

@@ -7,9 +7,9 @@ import Ports
 import Synchronization
 import TLS
 
-/// Asks a controller on behalf of an operator: one connection, one request, one answer.
+/// Sends a request to a controller on behalf of an operator: one connection, one request, one response.
 package struct OperatorClient: Sendable {
-    /// An answer, and the controller that gave it.
+    /// A response, and the controller that gave it.
     package struct Reply: Hashable, Sendable {
         package let controller: ControllerID
         package let body: [UInt8]
@@ -17,11 +17,11 @@ package struct OperatorClient: Sendable {
 
     /// The cluster to which the controllers' certificates must belong.
     package let cluster: String
-    /// The limit for the connection, and again for the handshake; a name is looked up before. After that the next controller is asked, and the
-    /// first may be in the dead region. It is long enough for a handshake over 300 ms, and short enough for people to
-    /// wait.
+    /// The limit for the connection, and again for the handshake; a name is looked up before. After that the next
+    /// controller is tried, and the first may be in the dead region. It is long enough for a handshake over 300 ms, and
+    /// short enough for interactive use.
     package let connectTimeout: Duration
-    /// From the established connection to the end of the answer.
+    /// From the established connection to the end of the response.
     package let answerTimeout: Duration
     private let tls: TLSContext
     private let resolver: HostResolver
@@ -46,21 +46,21 @@ package struct OperatorClient: Sendable {
         self.group = group
     }
 
-    /// Whether the address of a controller is known within that time. The look-up goes on after it.
+    /// Whether the address of a controller is known within that time. The lookup goes on after it.
     package func finds(_ address: NetworkAddress, within limit: Duration) async -> Bool {
         let found = resolver.resolve(address.host, port: address.port, on: group.next(), patience: limit, within: limit)
         return await (try? found.get()) != nil
     }
 
-    /// Asks one controller.
+    /// Sends the request to one controller.
     ///
     /// - Parameters:
     ///   - body: the request.
     ///   - address: the address of the controller.
     ///   - patience: replaces ``answerTimeout`` if it is shorter.
-    /// - Returns: its answer.
-    /// - Throws: `unavailable` when it was certainly not asked; `rejected` when it refused, or is not the expected
-    ///   peer; `outcomeUnknown` when it was asked and no answer came.
+    /// - Returns: its response.
+    /// - Throws: `unavailable` when the request was certainly not sent; `rejected` when it refused, or is not the
+    ///   expected peer; `outcomeUnknown` when the request was sent and no response came.
     package func ask(
         _ body: [UInt8],
         at address: NetworkAddress,
@@ -116,7 +116,7 @@ package struct OperatorClient: Sendable {
     }
 }
 
-/// A request, and the promise of its answer.
+/// A request, and the promise of its response.
 final class PendingRequest: Sendable {
     let address: NetworkAddress
     let cluster: String
@@ -144,7 +144,7 @@ final class PendingRequest: Sendable {
         self.promise = promise
     }
 
-    /// Returns whether to use the connection: the answer is still needed, and there is no earlier connection, since a
+    /// Returns whether to use the connection: the response is still needed, and there is no earlier connection, since a
     /// name with several addresses may lead to more than one.
     func claim(_ new: any NIOCore.Channel) -> Bool {
         state.withLock { state in
@@ -154,7 +154,7 @@ final class PendingRequest: Sendable {
         }
     }
 
-    /// The answer is no longer needed.
+    /// The response is no longer needed.
     func cancel() {
         let open = state.withLock { state in
             state.isCancelled = true
@@ -167,7 +167,7 @@ final class PendingRequest: Sendable {
     }
 }
 
-/// The connection for one request: sends it in chunks, and joins the answer.
+/// The connection for one request: sends it in chunks, and joins the response.
 ///
 /// It belongs to one event loop.
 final class OperatorConnection: ChannelInboundHandler {
@@ -278,7 +278,7 @@ final class OperatorConnection: ChannelInboundHandler {
         guard !isDone else { return }
         isDone = true
         timer?.cancel()
-        // Close first: the process may end as soon as it has its answer.
+        // Close first: the process may end as soon as it has its response.
         context.close(promise: nil)
         question.promise.completeWith(result.mapError { $0 })
     }

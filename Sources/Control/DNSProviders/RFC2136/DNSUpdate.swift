@@ -2,8 +2,8 @@ import DNS
 import Domain
 import Ports
 
-/// One update message under the fencing token: the exact old records and tokens are its conditions, and it writes all
-/// of them again (safety contract, 3.4; RFC 2136, 2.4 and 2.5).
+/// One update message under the fencing token: the exact old records and tokens are its prerequisites, and it writes
+/// all of them again (safety contract, 3.4; RFC 2136, 2.4 and 2.5).
 package struct DNSUpdate: Hashable, Sendable {
     package let zone: DNSName
     package private(set) var prerequisites: [DNSRecord] = []
@@ -15,7 +15,7 @@ package struct DNSUpdate: Hashable, Sendable {
         return message
     }
 
-    /// The records that it writes, for people: a server may allow the key some of them only.
+    /// The records that it writes, for error messages: a server may authorise the key for only some of them.
     var subject: String {
         let records = updates.filter { $0.recordClass == .any }.map { "\($0.name) \($0.type)" }
         let rest = records.count - Self.mostNamed
@@ -36,7 +36,7 @@ package struct DNSUpdate: Hashable, Sendable {
         }
     }
 
-    /// Conditions alone: it changes nothing, and the answer shows whether the zone has exactly these records.
+    /// Prerequisites only: it changes nothing, and the response shows whether the zone has exactly these records.
     init(requiring values: [DNSRecordData], of name: DNSName, _ type: DNSTypeCode, in zone: DNSName) {
         self.zone = zone
         requireExactly(values, name, type)
@@ -59,8 +59,8 @@ package struct DNSUpdate: Hashable, Sendable {
         replace(name, .txt, with: [.text([Array(first.token.description.utf8)])], ttl: ttl)
     }
 
-    /// The whole set must be exactly this. Where nothing is, an alias must not be either, because a server passes silently
-    /// over records beside an alias (RFC 2136, 3.4.2.2), and the rest of the message would be done without them.
+    /// Requires exactly this record set. An empty set also requires that there is no CNAME: a server silently ignores
+    /// records added next to one (RFC 2136, 3.4.2.2), and would apply the rest of the update without them.
     private mutating func requireExactly(_ values: [DNSRecordData], _ name: DNSName, _ type: DNSTypeCode) {
         prerequisites += values.map {
             DNSRecord(name: name, type: type, recordClass: .internet, ttl: 0, data: $0)
@@ -85,7 +85,7 @@ package struct DNSUpdate: Hashable, Sendable {
     }
 }
 
-/// A record set of one zone as the wire names it, with its token beside it.
+/// Identifies a record set of one zone, and its token record, by their wire names.
 struct DNSRecordSetID: Hashable, CustomStringConvertible {
     let name: DNSName
     let tokenName: DNSName
@@ -138,7 +138,7 @@ struct DNSRecordSetID: Hashable, CustomStringConvertible {
 extension [DNSChange] {
     /// Their record sets, in this order.
     ///
-    /// - Throws: ``PortError`` `.rejected` for what no name server may be asked for: no values, a name outside the zone, one record twice.
+    /// - Throws: ``PortError`` `.rejected` for an invalid change: no values, a name outside the zone, one record twice.
     func recordSets(in zone: DNSName) throws(PortError) -> [DNSRecordSetID] {
         guard !isEmpty else { throw PortError(.rejected, "a DNS update of \(zone) without changes is refused") }
         var ids: [DNSRecordSetID] = []
@@ -177,7 +177,7 @@ extension DNSChange {
     }
 }
 
-/// A set of TXT records as one text and back, without loss: the exact old token is a condition of every change.
+/// A set of TXT records as one text and back, without loss: the exact old token is a prerequisite of every change.
 ///
 /// A token of ours is one record with one plain string, and is that string. Anything else is written as in a zone file: each
 /// string in quotation marks, records one a line.

@@ -3,7 +3,7 @@ import Domain
 import Ports
 
 extension RFC2136Provider {
-    /// Records asked for at the same time; more would only queue at the server.
+    /// The number of concurrent queries; more would only queue at the server.
     private static let questionsAtOnce = 8
 
     package func read(_ records: [DNSRecordKey]) async throws(PortError) -> [DNSRecordSnapshot] {
@@ -19,8 +19,8 @@ extension RFC2136Provider {
         }
     }
 
-    /// A server with views may choose one by the key: what was written with it is looked for with it. Servers that do not know
-    /// the key, or do not sign, are asked without it at the same time.
+    /// A server with views may select one by the key, so records are queried with the key they were written with. An
+    /// unsigned query is sent in parallel, for servers that do not know the key or do not sign.
     private func answer(of server: DNSServerAddress, for record: DNSRecordKey) async -> Result<[String], PortError> {
         async let plain = answer(of: server, for: record, key: nil)
         let signed = await answer(of: server, for: record, key: key)
@@ -66,15 +66,17 @@ extension RFC2136Provider {
         )
     }
 
-    /// The part of an answer that is in the zone: a wildcard answers for names that do not exist, but meets no condition of an update.
+    /// The part of an answer that is in the zone: a wildcard answers for names that do not exist, but satisfies no
+    /// prerequisite of an update.
     ///
-    /// If the server does not tell, the answer counts; a change that expects a missing record is refused, never done.
+    /// If the server does not say, the answer is taken as is; a change that expects a nonexistent record is rejected,
+    /// never applied.
     private func withoutWildcard(_ answer: DNSRecordSet, _ name: DNSName, _ type: DNSTypeCode) async -> DNSRecordSet {
         guard !answer.isEmpty, await holds([], name, type) == true else { return answer }
         return DNSRecordSet([])
     }
 
-    /// Whether the primary's zone has exactly these records; `nil` where the server does not say.
+    /// Whether the primary's zone has exactly these records; `nil` if the server does not say.
     private func holds(_ values: [DNSRecordData], _ name: DNSName, _ type: DNSTypeCode) async -> Bool? {
         let update = DNSUpdate(requiring: values, of: name, type, in: settings.zone)
         guard let reply = try? await client.update(update.message, at: settings.server, key: key) else { return nil }
@@ -85,12 +87,12 @@ extension RFC2136Provider {
         }
     }
 
-    /// Records that the primary answers but stores in another spelling, each as it should be stored. PowerDNS compares the
-    /// conditions of an update as text, with the spelling in its database.
+    /// Records that the primary answers but stores in another spelling, each as it should be stored. PowerDNS compares
+    /// the prerequisites of an update as text, with the spelling in its database.
     func misspelt(_ expected: [DNSRecordSnapshot]) async -> [String] {
         guard let standing = try? await read(expected.map(\.key)) else { return [] }
         let unchanged = zip(expected, standing).filter { ($0.values, $0.token) == ($1.values, $1.token) }.map(\.0)
-        // One after another: a server refuses an update while its database is busy with another.
+        // Sequentially: a server rejects an update while its database is busy with another.
         var misspelt: [String] = []
         for snapshot in unchanged { misspelt += await self.misspelt(snapshot) }
         return misspelt
@@ -158,10 +160,10 @@ extension RFC2136Provider {
 
 /// The records of one name and one type, as they came.
 private struct DNSRecordSet {
-    /// Canonical and sorted; without texts.
+    /// Canonical and sorted; excludes TXT data.
     var values: [String] = []
     var texts: [[[UInt8]]] = []
-    /// The target of a CNAME that is there instead of what was asked for.
+    /// The target of a CNAME that was returned instead of the queried type.
     var aliasInstead: String?
     /// Seconds.
     var ttl: UInt32?
@@ -190,7 +192,7 @@ private struct DNSRecordSet {
     }
 }
 
-// Records that the plan does not have, at the names of those that it has.
+// Finds unmanaged records at the names that the plan manages.
 extension RFC2136Provider {
     /// The types by which clients find a server.
     private static let leadingTypes: [DNSTypeCode] = [.a, .aaaa, .https, .svcb]
@@ -201,13 +203,13 @@ extension RFC2136Provider {
             let id = try DNSRecordSetID(record, in: settings.zone)
             managed[id.name, default: []].insert(id.type)
         }
-        // Nothing stands beside a CNAME.
+        // No other record can coexist with a CNAME.
         let questions = managed.filter { !$0.value.contains(.cname) }.flatMap { name, types in
             Self.leadingTypes.filter { !types.contains($0) }.map { DNSQuestion(name: name, type: $0) }
         }
         var found: [DNSNeighbour] = []
         for (question, answer) in zip(questions, await inParallel(questions, { await self.values(answering: $0) })) {
-            // Where a managed name leads, a service at it leads too.
+            // A service binding that targets a managed name follows that name.
             let values = try answer.get().filter { value in DNSName(value).map { managed[$0] == nil } ?? true }
             guard !values.isEmpty else { continue }
             found.append(DNSNeighbour(name: "\(question.name)", type: "\(question.type)", values: values))
@@ -226,7 +228,7 @@ extension RFC2136Provider {
         }
     }
 
-    /// What keeps a name from becoming a CNAME, which must stand alone.
+    /// What prevents a name from becoming a CNAME, which cannot coexist with other records.
     func obstacle(toAliasesOf changes: [DNSChange]) async -> String? {
         for change in changes where change.expected.key.type == .cname && change.expected.values.isEmpty {
             guard let name = DNSName(change.expected.key.name) else { continue }
@@ -242,7 +244,7 @@ extension RFC2136Provider {
 }
 
 extension DNSRecordData {
-    /// Where it leads the clients of a name, except to the name itself.
+    /// The targets that it sends clients to, other than the name itself.
     fileprivate func places(of name: DNSName) -> [String] {
         switch self {
         case .address(let address): return [address.description]

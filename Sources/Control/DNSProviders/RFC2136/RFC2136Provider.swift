@@ -48,8 +48,8 @@ package struct RFC2136Provider: DNSProvider {
         )
     }
 
-    /// A move is longer than an adoption, since it has tokens among its conditions. That it is too long must not be found when a
-    /// region has failed.
+    /// A failover update is larger than an adoption, since its prerequisites include tokens. An oversized one must be
+    /// detected now, not during a region outage.
     private func requireThatTheyCanMove(_ changes: [DNSChange]) throws(PortError) {
         let moves = changes.map { change in
             var change = change
@@ -82,16 +82,17 @@ package struct RFC2136Provider: DNSProvider {
     /// How far a server's time is ahead of this machine's.
     func skew(_ server: UInt64) -> Duration { .seconds(Int64(clamping: server) - Int64(time.now.wall.wholeSeconds)) }
 
-    /// The error of an answer that is not a success.
+    /// The error for an unsuccessful response.
     ///
-    /// A refusal that comes from the server's present state or configuration can pass without a change of the plan: a zone that is frozen
-    /// for an edit or still loading, a key that is being replaced, a clock that is being corrected. An error in the message itself cannot.
+    /// A rejection caused by the server's current state or configuration can clear without a plan change: a zone that
+    /// is frozen for an edit or still loading, a key that is being replaced, a clock that is being corrected. An error
+    /// in the message itself cannot.
     ///
     /// - Parameters:
     ///   - reply: the answer.
-    ///   - what: the request, for people.
+    ///   - what: the request, for error messages.
     ///   - server: the server that answers, if not the primary.
-    ///   - passing: the code of a refusal that can pass; `.rejected` for callers that need no difference.
+    ///   - passing: the code for a transient rejection; `.rejected` for callers that do not distinguish.
     /// - Returns: `nil` for a success.
     func failure(
         of reply: DNSReply,
@@ -144,14 +145,14 @@ package struct RFC2136Provider: DNSProvider {
 
 /// The settings of the `rfc2136` provider, from the plan's `with:`.
 package struct RFC2136Settings: Hashable, Sendable {
-    /// The primary: it alone is read before a change, and written.
+    /// The primary: the only server that is read before a change, and written to.
     package let server: DNSServerAddress
     package let zone: DNSName
     /// The file with the TSIG key.
     package let keyFile: String
     /// The servers that must answer the new value before a change counts as done.
     package let authoritative: [DNSServerAddress]
-    /// How long one question or one update may take.
+    /// The timeout for one query or update.
     package let timeout: Duration
 
     private static let defaultTimeout = Duration.seconds(3)

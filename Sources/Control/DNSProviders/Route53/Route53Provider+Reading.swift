@@ -26,8 +26,8 @@ extension Route53Provider {
 
     // MARK: Propagation
 
-    /// Route 53 answers for its name servers: it tells when all of them have a change. Of a change that another controller made it
-    /// tells only that it has taken it.
+    /// Route 53 reports when a change has reached all its name servers. For a change made by another controller, only
+    /// its acceptance is known.
     func answers(for record: DNSRecordKey) async -> [DNSServerAnswer] {
         let result: Result<[String], PortError>
         do throws(PortError) {
@@ -67,12 +67,12 @@ extension Route53Provider {
         return try await read([record] + others).first?.values ?? []
     }
 
-    /// An account has five requests a second for all who use it.
+    /// The rate limit is five requests per second for the whole account.
     private static let lookPause = Duration.seconds(2)
 
     // MARK: The zone
 
-    /// The request that shows the zone, or those of its name.
+    /// The request that gets the zone by ID, or lists zones by its name.
     var zoneRequest: AWSRequest {
         settings.zoneID.map { service.zone($0) } ?? service.zones(from: settings.zone.description)
     }
@@ -102,7 +102,8 @@ extension Route53Provider {
 
     // MARK: Listing
 
-    /// The record sets at these names and at those of their tokens. A list is in the order of names, so that one page often has all.
+    /// The record sets at these names and at those of their tokens. Listings are sorted by name, so one page often
+    /// contains them all.
     func records(at ids: [DNSRecordSetID]) async throws(PortError) -> Route53Records {
         let zone = try await zone()
         let names = Set(ids.flatMap { [$0.name, $0.tokenName] })
@@ -129,8 +130,8 @@ extension Route53Provider {
         return Route53Records(found)
     }
 
-    /// - Throws: ``PortError`` `.unavailable` for what can pass without a change of the plan, as new credentials can make it.
-    /// Returns nothing for a refusal with that code.
+    /// - Throws: ``PortError`` `.unavailable` for failures that can clear without a plan change, for example with new
+    ///   credentials. Returns an empty body if the request is rejected with `code`.
     func ask(_ request: AWSRequest, unless code: String? = nil) async throws(PortError) -> [UInt8] {
         do throws(AWSFailure) {
             return try await client.ask(
@@ -156,7 +157,7 @@ extension DNSName {
     }
 }
 
-/// What stands at some names of a hosted zone.
+/// The record sets at some names of a hosted zone.
 struct Route53Records {
     private let sets: [DNSName: [RecordSet]]
 
@@ -164,7 +165,7 @@ struct Route53Records {
 
     func sets(at name: DNSName, _ type: String) -> [RecordSet] { (sets[name] ?? []).filter { $0.type == type } }
 
-    /// Why the records at a name are nothing that Holdfast can replace.
+    /// Why Holdfast cannot replace the records at a name.
     func obstacle(to type: DNSRecordType, at id: DNSRecordSetID) -> String? {
         let own = sets(at: id.name, type.rawValue) + sets(at: id.tokenName, "TXT")
         if let other = own.first(where: { $0.routing.contains { $0.hasPrefix("TrafficPolicyInstanceId ") } }) {
@@ -193,13 +194,13 @@ struct Route53Records {
     /// The types by which clients find a server.
     private static let leadingTypes = ["A", "AAAA", "HTTPS", "SVCB"]
 
-    /// What leads clients somewhere at the names of these record sets, and is none of them.
+    /// Other record sets that route clients at the same names as these.
     func neighbours(of ids: [DNSRecordSetID]) -> [DNSNeighbour] {
         let managed = Dictionary(grouping: ids, by: \.name).mapValues { Set($0.map { "\($0.type)" }) }
         return managed.flatMap { name, types in
             Self.leadingTypes.filter { !types.contains($0) }.compactMap { type in
                 let places = Set(sets(at: name, type).flatMap(Self.places)).sorted().filter { place in
-                    // Where a managed name leads, a service at it leads too.
+                    // A service binding that targets a managed name follows that name.
                     DNSName(place).map { managed[$0] == nil } ?? true
                 }
                 return places.isEmpty ? nil : DNSNeighbour(name: "\(name)", type: type, values: places)
@@ -207,7 +208,8 @@ struct Route53Records {
         }.sorted { $0.description < $1.description }
     }
 
-    /// Where a record set leads clients. A service is written as in a zone file: `1 . alpn="h2" ipv4hint="192.0.2.1,192.0.2.2"`.
+    /// The targets of a record set. A service binding is written as in a zone file:
+    /// `1 . alpn="h2" ipv4hint="192.0.2.1,192.0.2.2"`.
     private static func places(of set: RecordSet) -> [String] {
         if let type = DNSRecordType(rawValue: set.type) { return values(of: set, type) }
         return set.values.flatMap { value in
@@ -239,7 +241,7 @@ struct Route53Records {
         return alias.map { [$0.description] } ?? set.values.map { type.canonical($0) ?? $0 }
     }
 
-    /// Whether exactly the expected values and token stand there, and nothing beside them that excludes the type.
+    /// Whether exactly the expected values and token exist, and no record that conflicts with the type.
     func are(_ expected: DNSRecordSnapshot, at id: DNSRecordSetID) -> Bool {
         let type = expected.key.type
         let isAlone = type != .cname || (sets[id.name] ?? []).allSatisfy { $0.type == type.rawValue }

@@ -9,8 +9,8 @@ import Synchronization
 
 /// Changes records in a hosted zone of Amazon Route 53.
 ///
-/// The fence is the change batch itself. It deletes the records and their token exactly as they were read, and creates the new ones.
-/// Route 53 carries out all of it, or nothing if one of them is no longer so.
+/// The fence is the change batch itself. It deletes the records and their token exactly as they were read, and creates
+/// the new ones. Route 53 applies the batch atomically, and rejects it if any of them has changed.
 final class Route53Provider: DNSProvider {
     let settings: Route53Settings
     let service: Route53
@@ -31,7 +31,7 @@ final class Route53Provider: DNSProvider {
     struct SentChange {
         let id: String
         let changes: [DNSChange]
-        /// When Route 53 was last asked about it.
+        /// When its status was last polled.
         var asked: Instant?
     }
 
@@ -71,9 +71,10 @@ final class Route53Provider: DNSProvider {
                 }
                 pause = pause * 2
             case .batch:
-                // It says the same of everything that is wrong. If values or tokens have changed, this throws that.
+                // Route 53 reports every invalid batch alike. If values or tokens have changed, rebuilding the batch
+                // throws.
                 let next = try await self.batch(for: changes)
-                // A TTL or a spelling is no condition.
+                // A different TTL or spelling is not a conflict: retry with the rebuilt batch.
                 guard next.old != batch.old, time.now.instant < deadline else {
                     throw PortError(.rejected, "Route 53: \(refusal.failure.message)")
                 }
@@ -108,7 +109,7 @@ final class Route53Provider: DNSProvider {
 
     /// What to delete, as Route 53 spells it, and what to create.
     ///
-    /// - Throws: ``PortError`` `.conditionFailed` where the zone is no longer as expected.
+    /// - Throws: ``PortError`` `.conditionFailed` if the zone is no longer as expected.
     private func batch(for changes: [DNSChange]) async throws(PortError) -> Batch {
         var ids: [DNSRecordSetID] = []
         for change in changes { ids.append(try DNSRecordSetID(change.expected.key, in: settings.zone)) }
@@ -141,7 +142,8 @@ final class Route53Provider: DNSProvider {
         let new: [RecordSet]
     }
 
-    /// A move is longer than an adoption, since it deletes tokens too. That it is too long must not be found when a region has failed.
+    /// A failover batch is larger than an adoption, since it also deletes tokens. An oversized one must be detected
+    /// now, not during a region outage.
     private func requireThatTheyCanMove(_ changes: [DNSChange]) throws(PortError) {
         let tokens = Dictionary(grouping: changes, by: \.expected.key.name).values.compactMap(
             \.first?.token.description
@@ -186,7 +188,7 @@ final class Route53Provider: DNSProvider {
         throw PortError(isPassing ? .unavailable : .rejected, "Route 53: \(refusal.failure.message)")
     }
 
-    /// A signature that is refused with such a difference is refused for it.
+    /// With this much clock skew, a rejected signature is attributed to the skew.
     private static let suspectSkew = Duration.seconds(240)
 }
 
@@ -202,10 +204,10 @@ extension RecordSet {
     }
 }
 
-/// One provider for each zone: it remembers its changes until they have arrived everywhere.
+/// One provider for each zone: it remembers its changes until they have propagated.
 final class Route53Providers: Sendable {
     private let time: any TimeSource
-    /// As many as plans name.
+    /// Bounded by the zones that plans name.
     private let providers = Mutex<[Route53Settings: Route53Provider]>([:])
 
     init(time: any TimeSource) { self.time = time }
@@ -229,9 +231,9 @@ struct Route53Settings: Hashable, Sendable {
     let credentials: AWSCredentialSource
     /// Another URL of the service, without a final slash.
     let endpoint: String?
-    /// Who tells where steered records lead; `nil` for the resolvers of this host.
+    /// The resolver used to observe steered records; `nil` for this host's resolvers.
     let resolver: DNSServerAddress?
-    /// How long one request may take.
+    /// The timeout for one request.
     let timeout: Duration
 
     private static let defaultTimeout = Duration.seconds(10)
@@ -246,7 +248,7 @@ struct Route53Settings: Hashable, Sendable {
             throw parameters.wrong("zone", "is not a domain name")
         }
         self.zone = zone
-        // Some copy it as the service writes it, with /hostedzone/ before it.
+        // Accepts the API's form too, with the /hostedzone/ prefix.
         zoneID = try parameters.text("zone_id").map { String($0.split(separator: "/").last ?? "") }
         guard zoneID?.wholeMatch(of: /[A-Z0-9]+/) != nil || zoneID == nil else {
             throw parameters.wrong("zone_id", "is not the id of a hosted zone, such as Z0123456789ABC")

@@ -3,7 +3,8 @@ import DNS
 import Domain
 import Ports
 
-/// Records of Route 53 that follow the agents, so that a move needs nothing of us-east-1, where Route 53 takes its changes.
+/// Route 53 records that follow the agents, so that a failover does not depend on us-east-1, which hosts Route 53's
+/// control plane.
 ///
 /// Each name has two failover records, one for each serving region. Each has a health check, which follows the alarm of ``RegionActivity``
 /// in that region. The region that is active at the adoption becomes the primary one, which Route 53 prefers:
@@ -14,13 +15,13 @@ import Ports
 /// | says no, or is silent | says yes, or is silent and last said yes | the secondary |
 /// | says no, or is silent | says no, or is silent and last said no | the primary |
 ///
-/// So silence alone leads no one to a region that has not been active. The tokens `_holdfast.NAME` are such a pair too: by them any
-/// resolver tells which region Route 53 has chosen.
+/// So missing data alone never routes traffic to a region that has not been active. The `_holdfast.NAME` tokens are
+/// such a pair too, so any resolver shows which region Route 53 has chosen.
 struct Route53Steering: DNSSteering {
     struct Memory {
-        /// The group that was last found as it should be, and until when that counts.
+        /// The group that was last verified as intact, and when that result expires.
         var whole: (group: DNSGroup, until: Instant)?
-        /// Since when customers are led to another region than that one.
+        /// Since when customers have been routed to a region other than `from`.
         var astray: (from: RegionID, since: Instant)?
     }
 
@@ -70,7 +71,7 @@ struct Route53Steering: DNSSteering {
     private func requireAlarms(showing active: RegionID) async throws(PortError) {
         var waiting: [String] = []
         for region in regions {
-            // An alarm without data would lead customers astray.
+            // An alarm without data would misroute customers.
             if try await alarmState(in: region) != (region == active ? .ok : .on) { waiting.append("\(region)") }
         }
         guard waiting.isEmpty else {
@@ -83,8 +84,8 @@ struct Route53Steering: DNSSteering {
         }
     }
 
-    /// Until it has read its alarm, a new health check of the primary is unhealthy and one of the secondary is healthy. Records that
-    /// followed them would lead customers to the standby.
+    /// Until it has read its alarm, a new health check of the primary is unhealthy and one of the secondary is healthy.
+    /// Records that followed them would route customers to the standby.
     private func requireStatus(of sides: [RecordSet.Failover]) async throws(PortError) {
         for side in sides {
             let answer = try await provider.ask(provider.service.status(ofHealthCheck: side.healthCheck))
@@ -95,7 +96,7 @@ struct Route53Steering: DNSSteering {
         }
     }
 
-    /// Each with its health check, which is made if there is none.
+    /// The failover pair with its health checks, which are created if missing.
     private func sides(withPrimary primary: RegionID) async throws(PortError) -> [RecordSet.Failover] {
         let known = try await healthChecks()
         var sides: [RecordSet.Failover] = []
@@ -110,7 +111,7 @@ struct Route53Steering: DNSSteering {
         return sides
     }
 
-    /// Only a person replaces the rules and tokens of others, or a token that is newer than ours.
+    /// Only an operator override replaces foreign routing rules and tokens, or a token newer than ours.
     private func requirePlace(in standing: Route53Records, under token: DNSToken, _ override: DNSFingerprint?)
         throws(PortError)
     {
@@ -142,7 +143,7 @@ struct Route53Steering: DNSSteering {
         return id
     }
 
-    // MARK: Watching
+    // MARK: Drift detection
 
     func defects() async throws(PortError) -> [String] {
         let now = provider.time.now.instant
@@ -190,7 +191,7 @@ struct Route53Steering: DNSSteering {
             "Route 53 leads customers to \(answered), and \(active) is active: see the check steering in holdfast agents"
     }
 
-    /// CloudWatch takes money for each question.
+    /// CloudWatch charges per request.
     private static let pauseBetweenLooks = Duration.seconds(300)
     /// A period of the alarm, one to evaluate it, and as much again for Route 53 and resolvers.
     private static let longestDelay = Duration.seconds(240)
@@ -200,9 +201,9 @@ struct Route53Steering: DNSSteering {
         provider.memory.withLock { change(&$0.steered[application, default: Memory()]) }
     }
 
-    // MARK: What there is to be
+    // MARK: Desired state
 
-    /// A record set, however it is spelt.
+    /// A record set, normalised for comparison.
     private struct Content: Hashable {
         let name: DNSName?
         let type: String
@@ -216,7 +217,7 @@ struct Route53Steering: DNSSteering {
         }
     }
 
-    /// No epoch is as low, and a change of plain records refuses two tokens at one name.
+    /// Epoch 0 is below every real epoch, and a change of plain records rejects two tokens at one name.
     private func token(of region: RegionID) -> DNSToken { DNSToken(application: application, epoch: 0, region: region) }
 
     private func sets(of side: RecordSet.Failover) -> [RecordSet] {
@@ -248,7 +249,7 @@ struct Route53Steering: DNSSteering {
         AlarmHealthCheck(following: activity(in: region).alarm, silence: isPrimary ? .unhealthy : .asBefore)
     }
 
-    // MARK: Asking
+    // MARK: Requests
 
     private func healthChecks() async throws(PortError) -> [String: AlarmHealthCheck] {
         var (all, marker) = ([String: AlarmHealthCheck](), String?.none)
@@ -264,7 +265,7 @@ struct Route53Steering: DNSSteering {
         return all
     }
 
-    /// `nil` where there is no such alarm.
+    /// `nil` if there is no such alarm.
     private func alarmState(in region: RegionID) async throws(PortError) -> CloudWatchAlarm.State? {
         let alarm = activity(in: region).alarm
         let answer = try await askCloudWatch(in: region, alarm.reading)

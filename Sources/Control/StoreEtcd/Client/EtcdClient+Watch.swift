@@ -3,15 +3,16 @@ import NIOCore
 import Ports
 
 extension EtcdClient {
-    /// One piece of a watch is an answer within etcd's own bound for one (1.5 MiB by default and half as much again), in base64.
+    /// One watch fragment is bounded by etcd's own limit (1.5 MiB by default, plus half as much again), in base64.
     private static let longestLine = 16 << 20
 
     /// Watches every key of `[key, rangeEnd)` from a revision on, at one member, until the stream ends.
     ///
     /// - Parameters:
     ///   - create: what is watched.
-    ///   - take: gets each answer in order. What it throws ends the watch.
-    /// - Throws: ``PortError`` `.unavailable` when the stream ends, and what `take` throws. The next watch asks another member.
+    ///   - take: gets each response in order. What it throws ends the watch.
+    /// - Throws: ``PortError`` `.unavailable` when the stream ends, and what `take` throws. The next watch uses another
+    ///   member.
     func watch(
         _ create: WatchRequest.Create,
         _ take: (WatchResponse) async throws(PortError) -> Void
@@ -24,7 +25,7 @@ extension EtcdClient {
             }
             defer { stream.close() }
             try await read(stream, from: endpoint) { line throws(PortError) in
-                // For a token that has ended, a watch is begun and cancelled: the next one begins with another.
+                // With an expired token, etcd creates the watch and cancels it; the next watch uses a new token.
                 if line.canceled == true { self.forget(token) }
                 try await take(line)
             }
@@ -57,7 +58,7 @@ extension EtcdClient {
         throw EtcdFailure(status: stream.status, text?.readableBytesView ?? [], from: endpoint)
     }
 
-    /// Cuts the stream into lines, each of which is one answer.
+    /// Cuts the stream into lines, each of which is one response.
     private func read(
         _ stream: WebStream,
         from endpoint: String,

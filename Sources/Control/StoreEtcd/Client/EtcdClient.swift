@@ -4,7 +4,7 @@ import Ports
 import Synchronization
 import TLS
 
-/// Asks a cluster of etcd, one member at a time.
+/// An etcd client that uses one member at a time.
 ///
 /// It speaks to the HTTP/JSON gateway that every etcd since 3.0 has on its client port, not gRPC: each request that is needed
 /// here is one small JSON document, and a gRPC library would be a large dependency with an HTTP/2 stack of its own, on the path
@@ -12,11 +12,11 @@ import TLS
 /// gateway calls its own member as a client, with that member's certificate, so that users by certificate (the common name)
 /// do not work through it, and where users have passwords it takes no client certificate that has one.
 ///
-/// Every request tells its member to refuse when it knows no leader (`hasleader`), so that a member without a quorum answers
-/// at once and another one can be asked. An answer of another cluster than the first that answered is refused: endpoints of
-/// two clusters in one list would be two stores.
+/// Every request makes its member fail if it has no leader (`hasleader`), so that a member without a quorum fails fast
+/// and another one can be tried. A response from a different cluster than the first is rejected: endpoints of two
+/// clusters in one list would be two stores.
 final class EtcdClient: Sendable {
-    /// The meaning of a missing answer.
+    /// The meaning of a missing response.
     enum Kind: Sendable {
         /// Nothing was changed.
         case read
@@ -25,15 +25,15 @@ final class EtcdClient: Sendable {
         case write
     }
 
-    /// How long one member may take. A disk under load answers in time; and a leader that fell silent with its region, or
-    /// the election of etcd itself, does not keep a successor waiting for longer.
+    /// The timeout for one member. Long enough for a loaded disk; short enough that a leader lost with its region, or
+    /// etcd's own election, does not delay a successor for long.
     static let usualPatience = Duration.seconds(2)
 
     struct State {
-        /// The index of the member to ask.
+        /// The index of the member to use.
         var preferred = 0
         var token: String?
-        /// The questions for a token that are under way, by the member that is asked.
+        /// In-flight token requests, by member.
         var renewals: [String: TokenRenewal] = [:]
         var cluster: Int64?
     }
@@ -45,7 +45,7 @@ final class EtcdClient: Sendable {
     private let tls: ReloadableTLS?
     let state = Mutex(State())
 
-    /// An answer is the state without the journal, or at most a page of records.
+    /// A response is the state without the journal, or at most a page of records.
     private static let longestAnswer = 32 << 20
 
     /// - Throws: ``PortError`` `.rejected` for certificate files that cannot be used.
@@ -59,13 +59,13 @@ final class EtcdClient: Sendable {
         }
     }
 
-    /// Ends the connections that are kept.
+    /// Closes the pooled connections.
     func close() { web.close() }
 
     /// Whether a certificate file has changed since it was read.
     var hasNewerFiles: Bool { tls?.current.hasNewerFiles ?? false }
 
-    /// Reads the certificate files again; every request from now on goes by them.
+    /// Reads the certificate files again; every request from now on uses them.
     ///
     /// - Throws: ``PortError`` `.rejected` for files that cannot be used; the old certificate then stays in use.
     func reloadFiles() throws(PortError) {
@@ -78,7 +78,7 @@ final class EtcdClient: Sendable {
 
     var trust: WebClient.Question.Trust { tls.map { .context($0.current) } ?? .file(nil) }
 
-    /// A question to one member, with the headers that every request needs.
+    /// A request to one member, with the headers that every request needs.
     func question(
         _ endpoint: String,
         _ path: String,
@@ -93,7 +93,7 @@ final class EtcdClient: Sendable {
                 + (token.map { [("authorization", $0)] } ?? []),
             body: body,
             trust: trust,
-            // Three round trips of 150 ms and some patience: a member in a dead region must not hold up the others.
+            // Three round trips of 150 ms and some margin: a member in a dead region must not hold up the others.
             connectLimit: patience / 2,
             longestBody: Self.longestAnswer,
             keepsConnection: keepsConnection
@@ -108,7 +108,7 @@ extension EtcdClient {
         try await call("kv/range", request, .read).answer
     }
 
-    /// - Returns: the answer, and whether an earlier try at another member may have been carried out too.
+    /// - Returns: the response, and whether an earlier try at another member may have been carried out too.
     func transact(
         _ request: TransactionRequest,
         _ kind: Kind
@@ -132,7 +132,7 @@ extension EtcdClient {
         let _: (HeaderResponse, Bool) = try await call("lease/revoke", LeaseRequest(id: lease), .write)
     }
 
-    /// - Returns: whether the lease lives.
+    /// - Returns: whether the lease is still alive.
     func keepAlive(_ lease: WireNumber) async throws(PortError) -> Bool {
         let (line, _): (StreamLine<LeaseResponse>, Bool) = try await call(
             "lease/keepalive",
@@ -142,7 +142,7 @@ extension EtcdClient {
         return (line.result?.seconds?.value ?? 0) > 0
     }
 
-    /// Asks members in turn, beginning with the one that answered last.
+    /// Tries members in turn, starting with the one that responded last.
     private func call<Answer: EtcdAnswer>(
         _ path: String,
         _ request: some Encodable & Sendable,
@@ -187,9 +187,9 @@ extension EtcdClient {
     static let cureForSetBack =
         "stop every controller, save the newest journal with holdfast journal export, start an empty etcd, and run holdfast restore"
 
-    /// The message of the error for an answer that is too long.
+    /// The message of the error for a response that is too long.
     static let tooLong = "an answer of etcd is longer than \(longestAnswer >> 20) MiB"
-    /// The message of the error for a lease that has ended.
+    /// The message of the error for a lease that has expired.
     static let leaseEnded = "the session with etcd has ended"
 }
 
@@ -264,24 +264,25 @@ extension EtcdClient {
     }
 }
 
-// Which member is asked.
+// Member selection.
 extension EtcdClient {
     var preferred: (index: Int, endpoint: String) {
         let index = state.withLock { $0.preferred }
         return (index, settings.endpoints[index])
     }
 
-    /// Turns to the next member, unless another request has done so already.
+    /// Switches to the next member, unless another request has done so already.
     func prefer(not index: Int) {
         state.withLock { state in
             if state.preferred == index { state.preferred = (index + 1) % settings.endpoints.count }
         }
     }
 
-    /// Turns to the first member when that answers again: it is the nearest, and one of another region would cost its time-out when that
-    /// region is lost.
+    /// Switches back to the first member once it responds again: it is the nearest, and a member in another region
+    /// would cost a timeout when that region is lost.
     ///
-    /// - Parameter question: what it has to answer. Its state it tells also when it can neither read nor write.
+    /// - Parameter question: the read that it must serve. A member reports its status even when it can neither read nor
+    ///   write.
     func returnToFirst(_ question: RangeRequest) async {
         guard preferred.index != 0, await isAnswering(settings.endpoints[0], question) else { return }
         state.withLock { $0.preferred = 0 }
@@ -300,14 +301,14 @@ extension EtcdClient {
     }
 }
 
-// If etcd requires users with passwords, a token replaces the password: every member accepts it, until it expires after some
-// minutes or the member restarts. Checking a password is slow by design (bcrypt), and many requests find at the same moment that
-// their token has expired: one of them asks for another, and all wait for that.
+// If etcd requires users with passwords, a token replaces the password: every member accepts it, until it expires after
+// some minutes or the member restarts. Checking a password is slow by design (bcrypt), and many requests find at the
+// same moment that their token has expired: one of them requests a new one, and all wait for that.
 extension EtcdClient {
-    /// A member that checks the passwords of several controllers on a busy machine takes its time.
+    /// Checking the passwords of several controllers is slow on a busy member.
     private static let authenticationPatience = Duration.seconds(5)
 
-    /// Asks with the token, and once more with a new one where etcd no longer takes it.
+    /// Sends the request with the token, and retries once with a new one if etcd rejects it.
     func authenticated<Answer: Sendable>(
         _ endpoint: String,
         _ body: (String?) async throws(EtcdFailure) -> Answer
@@ -325,7 +326,7 @@ extension EtcdClient {
     /// The token is not used again, unless there is a newer one already.
     func forget(_ ended: String?) { state.withLock { if $0.token == ended { $0.token = nil } } }
 
-    /// The token that is known, unless it is the one that has ended; else a new one.
+    /// The cached token, unless it is the one that expired; otherwise a new one.
     private func token(
         of account: EtcdSettings.Account,
         at endpoint: String,
@@ -389,7 +390,7 @@ extension EtcdClient {
     }
 }
 
-/// The request for a token at one member; other requests wait for its answer.
+/// The request for a token at one member; other requests wait for its response.
 typealias TokenRenewal = Task<Result<String, EtcdFailure>, Never>
 
 private enum TokenSource {

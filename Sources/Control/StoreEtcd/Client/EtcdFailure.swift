@@ -1,26 +1,27 @@
 import Foundation
 import Ports
 
-/// Why one request to one etcd brought no answer, as far as it matters for what may be done next.
+/// Why a request to one etcd member failed, classified by what may be done next.
 enum EtcdFailure: Error, Sendable {
-    /// It certainly did nothing: there was no connection, or this member refused before it proposed anything. Another member
-    /// may be asked.
+    /// It certainly did nothing: there was no connection, or this member refused before it proposed anything. Another
+    /// member may be tried.
     case notDone(String)
-    /// The same, of a member that answers but is in no quorum.
+    /// As `notDone`, from a member that responds but has no quorum.
     case noLeader(String)
     /// It was sent, and its result is unknown.
     case unanswered(String)
-    /// The token of authentication is not, or no longer, good. A new one may be asked for.
+    /// The auth token is invalid or has expired. A new one may be requested.
     case tokenEnded(String)
-    /// The answer is longer than is read. Only for what changes nothing.
+    /// The response exceeds the size limit. Only for read-only requests.
     case tooLong
     case leaseEnded
-    /// It was refused for good, or the whole cluster cannot do it now. Nothing was done.
+    /// It was refused permanently, or the whole cluster cannot do it now. Nothing was done.
     case refused(PortError)
 }
 
 extension EtcdFailure {
-    /// The meaning of an answer other than 200. Unless it is known to have done nothing, the request may have been carried out.
+    /// The meaning of a response other than 200. Unless it is known to have done nothing, the request may have been
+    /// applied.
     init(status: Int, _ bytes: some Sequence<UInt8>, from endpoint: String) {
         let bytes = Array(bytes)
         if let answer = try? JSONDecoder().decode(ErrorAnswer.self, from: Data(bytes)) {
@@ -30,7 +31,7 @@ extension EtcdFailure {
         }
     }
 
-    /// The meaning of an error in an answer.
+    /// The meaning of an error in a response.
     init(_ answer: ErrorAnswer, status: Int, from endpoint: String) {
         guard let code = answer.grpcCode ?? answer.code else {
             self.init(wordless: status, "", from: endpoint)
@@ -73,7 +74,7 @@ extension EtcdFailure {
         }
     }
 
-    /// An answer without a code of gRPC: from a server that is in trouble (RFC 9110, 15.6), or from none that is an etcd.
+    /// A response without a gRPC code: from a failing server (RFC 9110, 15.6), or from one that is not etcd.
     private init(wordless status: Int, _ words: String, from endpoint: String) {
         guard status < 500 else {
             let said = words.isEmpty ? "" : " (\(words))"

@@ -1,9 +1,9 @@
 import Foundation
 
-// The JSON mapping of etcd's `rpc.proto` and `kv.proto` (etcd 3.4), as far as it is used here. Numbers of 64 bits are texts,
-// bytes are base64, and what is zero or empty is left out.
+// The JSON mapping of etcd's `rpc.proto` and `kv.proto` (etcd 3.4), as far as it is used here. 64-bit numbers are
+// strings, bytes are base64, and what is zero or empty is left out.
 
-/// A 64-bit number as proto3's JSON writes it: a text.
+/// A 64-bit number as proto3's JSON writes it: a string.
 struct WireNumber: Hashable, Codable, Sendable, ExpressibleByIntegerLiteral {
     var value: Int64
 
@@ -26,7 +26,7 @@ struct WireNumber: Hashable, Codable, Sendable, ExpressibleByIntegerLiteral {
     }
 }
 
-/// An answer of etcd: with a header, or with an error in a stream.
+/// A response of etcd: with a header, or with an error in a stream.
 protocol EtcdAnswer: Codable, Sendable {
     var header: ResponseHeader? { get }
     var failure: ErrorAnswer? { get }
@@ -63,12 +63,12 @@ struct KeyValue: Codable, Sendable {
     }
 }
 
-/// Asks for the keys of `[key, rangeEnd)`, or for one key. Linearisable, since `serializable` is not set.
+/// Requests the keys of `[key, rangeEnd)`, or for one key. Linearisable, since `serializable` is not set.
 struct RangeRequest: Codable, Sendable {
     var key: Data
     var rangeEnd: Data?
     var limit: WireNumber?
-    /// Reads the value at that revision; `nil` for the present one.
+    /// Reads the value at that revision; `nil` for the current one.
     var revision: WireNumber?
     var keysOnly: Bool?
 
@@ -128,7 +128,7 @@ struct CompareRequest: Codable, Sendable {
     }
 }
 
-/// One act of a transaction: exactly one field is set.
+/// One operation of a transaction: exactly one field is set.
 struct TransactionAct: Codable, Sendable {
     var range: RangeRequest?
     var put: PutRequest?
@@ -148,9 +148,11 @@ struct TransactionRequest: Codable, Sendable {
     var success: [TransactionAct] = []
     var failure: [TransactionAct] = []
 
-    /// The same with groups of its writes as transactions within it, where there are many: hundreds of applications may fail at once.
+    /// The same transaction with its writes grouped into nested transactions, if there are many: hundreds of
+    /// applications may fail at once.
     ///
-    /// By default etcd takes 128 acts, and counts those of a transaction with those around it, but not with those of its neighbours.
+    /// By default etcd allows 128 operations, and counts those of a nested transaction together with its parent's, but
+    /// not with its siblings'.
     var grouped: TransactionRequest {
         guard success.count > Self.mostActs else { return self }
         var request = self
@@ -158,7 +160,7 @@ struct TransactionRequest: Codable, Sendable {
         let groups = stride(from: 0, to: writes.count, by: Self.mostActs).map { start in
             TransactionAct(transaction: TransactionRequest(success: Array(writes[start...].prefix(Self.mostActs))))
         }
-        // What is read is read after all writes.
+        // Reads come after all writes.
         request.success = groups + success.filter { $0.range != nil }
         return request
     }
@@ -185,7 +187,7 @@ struct WatchRequest: Codable, Sendable {
         var key: Data
         var rangeEnd: Data
         var startRevision: WireNumber
-        /// Long answers come in several pieces, each within etcd's bound for one.
+        /// Long responses come in several pieces, each within etcd's bound for one.
         var fragment = true
 
         private enum CodingKeys: String, CodingKey {
@@ -215,7 +217,7 @@ struct WatchResponse: EtcdAnswer {
     var cancelReason: String?
     /// The oldest revision that is left, where the watch began before it.
     var compactRevision: WireNumber?
-    /// More of the same answer follows.
+    /// More of the same response follows.
     var fragment: Bool?
     var events: [Event]?
 
@@ -257,7 +259,7 @@ struct LeaseGrantRequest: Codable, Sendable {
     }
 }
 
-/// Names a lease, in requests that end it or keep it alive.
+/// Names a lease, in requests that revoke it or keep it alive.
 struct LeaseRequest: Codable, Sendable {
     var id: WireNumber
 
@@ -269,7 +271,7 @@ struct LeaseRequest: Codable, Sendable {
 struct LeaseResponse: EtcdAnswer {
     var header: ResponseHeader?
     var id: WireNumber?
-    /// The rest of its time, in seconds; left out when it has ended.
+    /// The remaining TTL in seconds; omitted once it has expired.
     var seconds: WireNumber?
 
     private enum CodingKeys: String, CodingKey {

@@ -8,13 +8,13 @@ import TLS
 package struct EtcdSettings: Sendable {
     /// URLs such as `https://etcd-1.example:2379`: the first is preferred, the others are for when it fails.
     package let endpoints: [String]
-    /// The authorities that etcd's certificates come from; `nil` for the system's.
+    /// The CAs that etcd's certificates come from; `nil` for the system's.
     package let trustFile: String?
-    /// A client certificate and its key; `nil` where etcd asks for none.
+    /// A client certificate and its key; `nil` if etcd asks for none.
     package let identity: TLSConfiguration.Identity?
     /// The user of this cluster's controllers in etcd; `nil` if its authentication is off.
     package let account: Account?
-    /// How long one member may take. Tests, which run on busy machines, wait for longer.
+    /// The timeout for one member. Tests, which run on busy machines, use a longer one.
     var patience = EtcdClient.usualPatience
 
     /// A user of etcd and its password.
@@ -62,7 +62,8 @@ extension EtcdSettings {
 extension EtcdSection {
     /// The settings that the store takes, with the password read.
     ///
-    /// - Throws: ``PortError`` `.rejected` for a file that cannot be read, and for one half of what goes together.
+    /// - Throws: ``PortError`` `.rejected` for a file that cannot be read, and for a setting whose counterpart is
+    ///   missing.
     package var settings: EtcdSettings {
         get throws(PortError) {
             try EtcdSettings(

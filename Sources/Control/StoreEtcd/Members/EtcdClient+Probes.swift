@@ -4,7 +4,7 @@ import HTTP
 
 // Requests about the members themselves. None needs etcd's user root, which `maintenance/status` does in some versions.
 extension EtcdClient {
-    /// A new connection to a far member on a busy host takes its time.
+    /// A new connection to a remote member is slow on a busy host.
     private static let probePatience = Duration.seconds(3)
     /// The metrics of a member are about 150 KB.
     private static let longestMetrics = 4 << 20
@@ -12,7 +12,7 @@ extension EtcdClient {
     /// A linearisable read at one member, which only a member in a quorum can answer. It takes a new connection: an open one outlives
     /// a closed port and an expired certificate.
     ///
-    /// - Returns: the answer, and the member's time if it tells it.
+    /// - Returns: the response, and the member's time if it reports it.
     func read(_ key: Data, at endpoint: String) async throws(EtcdFailure) -> (answer: RangeResponse, clock: Timestamp?)
     {
         let body = try Self.encode(RangeRequest(key: key, keysOnly: true))
@@ -25,7 +25,7 @@ extension EtcdClient {
         }
     }
 
-    /// The members that vote.
+    /// The voting members.
     func members(at endpoint: String) async throws(EtcdFailure) -> [MemberListResponse.Member] {
         let list: MemberListResponse = try await ask(endpoint, "cluster/member/list")
         return (list.members ?? []).filter { $0.isLearner != true }
@@ -76,7 +76,7 @@ struct MemberListResponse: EtcdAnswer {
 
 struct AlarmResponse: EtcdAnswer {
     struct Alarm: Codable, Sendable {
-        /// Missing where etcd cannot tell which member is corrupt.
+        /// Missing where etcd cannot determine which member is corrupt.
         var memberID: WireNumber?
         /// `NOSPACE` or `CORRUPT`.
         var alarm: String?
@@ -91,7 +91,7 @@ extension WireNumber {
     var hexadecimal: String { String(UInt64(bitPattern: value), radix: 16) }
 }
 
-/// What only the metrics of a member tell in every version of etcd.
+/// Values that every etcd version exposes only in a member's metrics.
 struct MemberMetrics: Sendable {
     /// The IDs of the members to which it is connected; `nil` if it does not say, and for the leader, whose connections every read
     /// proves.
@@ -99,7 +99,7 @@ struct MemberMetrics: Sendable {
     private var size = 0.0
     private var quota = 0.0
 
-    /// With the usual 2 GB, the rest lasts for days.
+    /// With the default quota of 2 GB, the remainder lasts for days.
     private static let mostUsed = 0.9
 
     /// Reads Prometheus' text format.

@@ -2,7 +2,8 @@ import Domain
 import Foundation
 import Ports
 
-/// Probes each member of etcd by itself. The client goes on with another member without a word, so nothing else notices a dead one.
+/// Probes each etcd member individually. The client fails over between members silently, so nothing else notices a dead
+/// one.
 ///
 /// Only the configured endpoints are contacted. What it has learned of the members stays known while there is no quorum.
 struct MemberProber {
@@ -13,9 +14,9 @@ struct MemberProber {
         let metricsEvery: Duration
         var state = StoreMember.State.unreachable
         var failure: String?
-        /// The member that has last answered there.
+        /// The member that last responded there.
         var member: WireNumber?
-        /// Of the last read, if that was answered: its answer, and how far this host's clock was ahead.
+        /// The response to the last read, if any, and how far this host's clock was ahead.
         var answer: RangeResponse?
         var clockOffset: Duration?
         var metrics: MemberMetrics?
@@ -45,7 +46,7 @@ struct MemberProber {
         }
     }
 
-    /// The answers of the last round.
+    /// The responses of the last round.
     var answers: [RangeResponse] { endpoints.compactMap(\.answer) }
     var clockOffsets: [Duration] { endpoints.compactMap(\.clockOffset) }
 
@@ -101,7 +102,7 @@ struct MemberProber {
         return endpoint
     }
 
-    /// Of the members that work: no one is connected to a dead one.
+    /// Considers only healthy members: nothing is connected to a dead one.
     private func disconnectedPeers(of endpoint: Endpoint) -> [String] {
         guard let peers = endpoint.metrics?.peers else { return [] }
         let others = endpoints.filter { $0.state == .healthy && $0.member != endpoint.member }
@@ -157,7 +158,8 @@ struct MemberProber {
         )
     }
 
-    /// An alarm stops all writes, also that of a member which is dead or removed: then it is shown at one that answers.
+    /// An alarm blocks all writes, even one raised by a dead or removed member; it is then shown on a responding
+    /// member.
     private func withAlarms(_ members: [StoreMember]) -> [StoreMember] {
         var members = members
         let answering = members.indices.filter { members[$0].state.isInQuorum }
@@ -181,7 +183,7 @@ extension EtcdCoordinationStore {
             let known = warm.withLock { $0.image }
             await prober.probe()
             for answer in prober.answers {
-                // It is remembered, and published below.
+                // The failure is recorded, and published below.
                 try? requireNoSetBack(
                     from: known,
                     to: answer.header,
@@ -211,6 +213,6 @@ extension EtcdCoordinationStore {
 
     private static var probeEvery: Duration { .seconds(5) }
     private static var probeEveryWhileWrong: Duration { .seconds(2) }
-    /// The records of hundreds of failovers.
+    /// Enough for the records of hundreds of failovers.
     private static var leastRoom: UInt64 { 8 << 20 }
 }

@@ -48,7 +48,7 @@ struct KeySpace: Sendable {
 
     var applications: (key: Data, end: Data) { range(of: Part.applications) }
 
-    /// Everything but the records: what lies before them, and what lies behind.
+    /// Everything but the records: the ranges before and after them.
     var state: [(key: Data, end: Data)] {
         let journal = range(of: Self.journal)
         return [(all.key, journal.key), (journal.end, all.end)]
@@ -80,12 +80,13 @@ package enum Part: Hashable, Sendable, CustomStringConvertible {
     case beat
     /// Position and hash of the last record.
     case journalEnd
-    /// The controller set, the newest process and the place of every controller, the longest lease terms, what was handed over.
+    /// The controller set, the newest process and the location of every controller, the longest lease terms, what was
+    /// handed over.
     case controllers
     /// The applied version of every plan, and what is frozen.
     case plans
     case application(ApplicationID)
-    /// Attached to the session of its controller, and gone with it.
+    /// Attached to its controller's session, and deleted with it.
     case opinion(ControllerID)
     /// How far a controller's own copy of the journal goes.
     case copy(ControllerID)
@@ -128,7 +129,7 @@ package enum Part: Hashable, Sendable, CustomStringConvertible {
     static let opinions = "opinion/"
     static let copies = "copy/"
 
-    /// Whether it may go: the others never do.
+    /// Whether the key may be deleted; the others never are.
     var mayVanish: Bool {
         switch self {
         case .opinion: true
@@ -144,7 +145,7 @@ struct StoredLeadership: Codable {
     var process: ProcessNumber?
 }
 
-/// A sign of life of the leader.
+/// A heartbeat of the leader.
 struct StoredBeat: Codable {
     var term: Term
 }
@@ -185,7 +186,7 @@ struct StoredControllers: Codable {
         case handOvers = "hand_overs"
     }
 
-    /// Terms in whole milliseconds that are not less: a stored one may be longer than what was granted, never shorter.
+    /// Rounds terms up to whole milliseconds: a stored term may be longer than what was granted, never shorter.
     init(_ state: CoordinationState) {
         set = state.snapshot.controllerSet
         oldGrantsEnded = state.snapshot.oldGrantsEnded.isEmpty ? nil : state.snapshot.oldGrantsEnded.sorted()

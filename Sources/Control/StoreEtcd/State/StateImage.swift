@@ -14,9 +14,9 @@ struct StateImage: Sendable {
     private(set) var copies: [ControllerID: JournalPosition] = [:]
     /// The revision at which each part was last changed, or vanished.
     private(set) var revisions: [Part: Int64] = [:]
-    /// The parts that are there.
+    /// The parts that exist.
     private(set) var present: Set<Part> = []
-    /// The revision of everything up to which nothing is missing.
+    /// The revision up to which every change is known.
     private(set) var complete: Int64 = 0
 
     /// Nothing is known yet.
@@ -25,13 +25,13 @@ struct StateImage: Sendable {
         journalEnd = .empty
     }
 
-    /// The revision that a part must still have for what was decided on it to hold; 0 for one that is not there.
+    /// The revision that a part must still have for a decision based on it to be valid; 0 if it does not exist.
     func revision(of part: Part) -> Int64 { present.contains(part) ? revisions[part] ?? 0 : 0 }
 
-    /// The last change that is known of any part that is there.
+    /// The highest known revision of any existing part.
     var newest: Int64 { present.map { revision(of: $0) }.max() ?? 0 }
 
-    /// Takes in a new value, or the removal of a part, unless a later one is known.
+    /// Applies a new value, or the removal of a part, unless a later one is known.
     ///
     /// - Throws: ``PortError`` `.damaged` if the value cannot be read, or if the part must not be removed.
     mutating func take(_ part: Part, _ value: Data?, at revision: Int64) throws(PortError) {
@@ -49,14 +49,14 @@ struct StateImage: Sendable {
         revisions[part] = revision
     }
 
-    /// Takes in the whole state as it was at a revision: what is not in it was not there.
+    /// Applies the whole state as of a revision: a part that is absent did not exist.
     mutating func take(_ values: [(Part, Data, Int64)], completeAt revision: Int64) throws(PortError) {
         for (part, value, changed) in values { try take(part, value, at: changed) }
         for part in present.subtracting(values.map(\.0)) { try take(part, nil, at: revision) }
         complete(to: revision)
     }
 
-    /// Notes that every change up to a revision was taken in.
+    /// Records that every change up to a revision has been applied.
     mutating func complete(to revision: Int64) { complete = max(complete, revision) }
 
     private mutating func read(_ value: Data, as part: Part) throws(PortError) {
@@ -88,7 +88,7 @@ struct StateImage: Sendable {
             }
             state.snapshot.applications[id] = stored
         case .opinion(let controller):
-            // It obliges nothing: an unreadable publication of another version counts as missing.
+            // Publications are not binding, so an unreadable one from another version counts as missing.
             state.snapshot.publications[controller] = try? decode(Publication.self, value, part)
         case .copy(let controller): copies[controller] = try decode(StoredCopy.self, value, part).position
         }

@@ -3,19 +3,19 @@ import Foundation
 import JournalFormat
 import Ports
 
-/// One write to the store: the rule that decides, and what it may look at.
+/// One write to the store: the rule that decides it, and what the rule may read.
 package struct StateWrite<Answer: Sendable>: Sendable {
     /// The result of a decision.
     package struct Decision: Sendable {
         package var answer: Answer
         /// The new records of the journal.
         package var records: [JournalRecord] = []
-        /// Whether the write is a sign of life of the leader.
+        /// Whether the write is a heartbeat of the leader.
         package var beats = false
     }
 
     package var scope: WriteScope
-    /// Whether what it writes vanishes with the session.
+    /// Whether what it writes is deleted when the session expires.
     let isOfSession: Bool
     /// Decides on a state, and changes it. It changes nothing when it refuses.
     package let decide: @Sendable (inout CoordinationState) throws(StoreRefusal) -> Decision
@@ -43,7 +43,7 @@ extension StateWrite {
         }
     }
 
-    /// Becomes the leader if there is none, or stays it. It can be repeated: the next try sees a first one that succeeded.
+    /// Becomes the leader if there is none, or remains it. Idempotent: a retry sees an earlier attempt that succeeded.
     package static func campaign(_ process: ControllerProcess) -> StateWrite<Term?> {
         StateWrite<Term?>(.campaign) { state throws(StoreRefusal) in
             let term = try state.campaign(process)
@@ -51,7 +51,7 @@ extension StateWrite {
         }
     }
 
-    /// Takes the leadership from one that was silent for too long.
+    /// Takes over from a leader that has missed its heartbeats for too long.
     package static func takeOver(_ process: ControllerProcess) -> StateWrite<Term?> {
         StateWrite<Term?>(.takeOver) { state throws(StoreRefusal) in
             var next = state
@@ -132,9 +132,9 @@ extension StateWrite {
     }
 }
 
-/// The parts that a write may depend on, and those that it may change. A transaction requires that every part it has read is
-/// unchanged, and it may change only parts in its scope: a scope that is too small would let two decisions pass each
-/// other (S1), so each is declared here, beside the rule of ``CoordinationState`` that it is for.
+/// The parts that a write may depend on, and those that it may change. A transaction requires that every part it has
+/// read is unchanged, and it may change only parts in its scope: a scope that is too small would let two conflicting
+/// decisions both commit (S1), so each is declared here, beside the rule of ``CoordinationState`` that it is for.
 package struct WriteScope: Hashable, Sendable {
     package var reads: Set<Part>
     package var writes: Set<Part>
@@ -154,7 +154,8 @@ package struct WriteScope: Hashable, Sendable {
 
     // MARK: One for each write
 
-    /// The predecessor's leadership ends, its opinions and all its votes go; the processes are what every other write looks at.
+    /// Ends the predecessor's leadership, and deletes its opinions and all its votes. Every other write depends on the
+    /// processes.
     static func register(_ controller: ControllerID) -> WriteScope {
         let parts: Set<Part> = [.controllers, .leadership, .opinion(controller)]
         var scope = WriteScope(reads: parts, writes: parts)
@@ -163,10 +164,10 @@ package struct WriteScope: Hashable, Sendable {
         return scope
     }
 
-    /// Whether it is the newest process and a member, and who leads.
+    /// Reads whether it is the newest process and a member, and who leads.
     static let campaign = WriteScope(reads: [.controllers, .leadership], writes: [.leadership, .beat])
 
-    /// That the leader is silent, too: each of its writes would be a sign of life.
+    /// Also requires that the leader is still silent: any write of its own would be a heartbeat.
     static let takeOver = WriteScope(
         reads: [.controllers, .leadership, .beat, .journalEnd],
         writes: [.leadership, .beat]
@@ -174,8 +175,8 @@ package struct WriteScope: Hashable, Sendable {
 
     static let resign = WriteScope(reads: [.leadership], writes: [.leadership])
 
-    /// Leadership, the end of the journal, the set and the processes (majorities, first sequences), plans and freezes, and the
-    /// applications that the events move. A new controller set asks that no proposal is open anywhere.
+    /// Leadership, the end of the journal, the set and the processes (majorities, first sequences), plans and freezes,
+    /// and the applications that the events move. A new controller set requires that no proposal is open anywhere.
     static func append(_ events: [DatedEvent]) -> WriteScope {
         let applications = Set(events.compactMap(\.event.movedApplication).map(Part.application))
         let areMany = applications.count > mostParts
@@ -191,8 +192,8 @@ package struct WriteScope: Hashable, Sendable {
         return scope
     }
 
-    /// Beyond these, one condition on all applications takes the place of one on each: etcd counts them together with the writes of a group
-    /// (``TransactionRequest/grouped``), and takes 128 by default.
+    /// Above this, one condition on all applications replaces the per-application ones: etcd counts them together with
+    /// the writes of a group (``TransactionRequest/grouped``), and allows 128 by default.
     private static let mostParts = 50
 
     /// The newest process, membership; sequence, epoch and proposal are the application's.
@@ -214,7 +215,7 @@ package struct WriteScope: Hashable, Sendable {
 }
 
 extension JournalEvent {
-    /// The application whose part of the board the event looks at.
+    /// The application whose part of the snapshot the event depends on.
     fileprivate var movedApplication: ApplicationID? {
         switch self {
         case .failover(.verdictTaken), .failover(.held): nil
@@ -244,7 +245,7 @@ extension JournalEvent {
 /// that may be behind.)
 struct StateTransaction: Sendable {
     let request: TransactionRequest
-    /// The written values, for the image; `nil` for a removed part.
+    /// The written values, for the cached image; `nil` for a removed part.
     let changes: [Part: Data?]
     let entries: [StoredEntry]
 

@@ -34,13 +34,13 @@ struct ClusterStart: Sendable {
         return image
     }
 
-    /// Another may have made it meanwhile: then this changes nothing.
+    /// Does nothing if another controller has created it meanwhile.
     private func create(_ state: CoordinationState) async throws(PortError) {
         let puts = try Self.puts(state, .empty, keys)
         _ = try await client.transact(TransactionRequest(compare: [nothing(in: keys.all)], success: puts), .write)
     }
 
-    /// That no key of a range is there.
+    /// The condition that a range has no keys.
     func nothing(in range: (key: Data, end: Data)) -> CompareRequest {
         CompareRequest(key: range.key, rangeEnd: range.end, target: .created, result: .equal, createRevision: 0)
     }
@@ -83,10 +83,10 @@ package struct EtcdRestore: Sendable {
         keys = KeySpace(cluster: cluster)
     }
 
-    /// Only a person waits for this, and a slow etcd must not count as lost.
+    /// Only an operator waits for this, and a slow etcd must not be mistaken for a lost one.
     private static let patience = Duration.seconds(10)
 
-    /// Nothing may be asked afterwards.
+    /// No requests may be made afterwards.
     package func close() {
         client.close()
     }
@@ -99,9 +99,9 @@ package struct EtcdRestore: Sendable {
         case cluster(following: StoredEntry?)
     }
 
-    /// Looks what is there.
+    /// Inspects the current state of etcd.
     ///
-    /// - Throws: ``PortError/Code/conditionFailed`` while a controller is there.
+    /// - Throws: ``PortError/Code/conditionFailed`` while a controller is running.
     package func look(behind end: JournalChain) async throws(PortError) -> Found {
         let any = try await client.range(
             RangeRequest(key: keys.all.key, rangeEnd: keys.all.end, limit: 1, keysOnly: true)
@@ -118,9 +118,9 @@ package struct EtcdRestore: Sendable {
         return .cluster(following: following)
     }
 
-    /// Opinions vanish with the session of their controller.
+    /// Opinions are deleted with the session of their controller.
     ///
-    /// - Throws: ``PortError/Code/conditionFailed`` while a controller is there.
+    /// - Throws: ``PortError/Code/conditionFailed`` while a controller is running.
     package func requireNobody() async throws(PortError) {
         let range = keys.opinions
         let found = try await client.range(RangeRequest(key: range.key, rangeEnd: range.end, limit: 1, keysOnly: true))
@@ -154,7 +154,7 @@ package struct EtcdRestore: Sendable {
         JournalPosition(last.rawValue > bounds.recordsKept ? last.rawValue - bounds.recordsKept : 0)
     }
 
-    /// By fewer acts than etcd takes at once, and fewer bytes.
+    /// Splits the entries into batches within etcd's limits on operations and bytes.
     static func batches(of entries: [StoredEntry]) -> [[StoredEntry]] {
         var batches: [[StoredEntry]] = []
         var batch: [StoredEntry] = []

@@ -21,14 +21,14 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// The pause between two watches, so that an unreachable member is not asked more often.
+    /// The pause between two watches, so that an unreachable member is not retried in a tight loop.
     private static var pause: Duration { .milliseconds(200) }
     private static var betweenLooksAtFiles: Duration { .seconds(5) }
     private static var betweenReturns: Duration { .seconds(10) }
-    /// If a watch has not delivered a write for so long after its answer or its effect was seen, it is dead.
+    /// If a watch has not delivered a write for so long after its response or its effect was seen, it is dead.
     private static var mostLag: Duration { .seconds(2) }
 
-    /// Goes over to certificate files that were renewed, before etcd refuses the old ones.
+    /// Switches to renewed certificate files before etcd rejects the old ones.
     private func renewCertificate() async throws {
         var told: PortError?
         while true {
@@ -39,7 +39,7 @@ extension EtcdCoordinationStore {
                 told = nil
                 logger.notice("certificate files for etcd reloaded")
             } catch {
-                // Files that are being written are whole at the next look.
+                // Files that are still being written will be complete at the next check.
                 if told != error {
                     logger.warning("old certificate for etcd still in use", metadata: ["reason": "\(error)"])
                 }
@@ -70,7 +70,8 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// Watches from what is known on, at one member, until the stream ends or tells less than is known from elsewhere.
+    /// Watches one member from the last known revision, until the stream ends or lags behind what is known from other
+    /// responses.
     private func watchOnce() async throws(PortError) {
         let start = try known().complete + 1
         warm.withLock { $0.watched = start - 1 }
@@ -100,7 +101,7 @@ extension EtcdCoordinationStore {
         try await client.watch(create) { response throws(PortError) in
             guard response.canceled != true else { return try await self.readAnew(after: response) }
             pieces += response.events ?? []
-            // A revision is taken in as a whole: pieces of one answer may cut it.
+            // A revision is applied atomically, but the fragments of a response may split it.
             guard response.fragment != true else {
                 guard pieces.count <= Self.mostPieces else {
                     _ = try await self.readState()
@@ -113,10 +114,11 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// Events of one answer: etcd puts at most a thousand revisions into one, of which few have more than a hundred.
+    /// Events of one response: etcd puts at most a thousand revisions into one, of which few have more than a hundred.
     private static var mostPieces: Int { 200_000 }
 
-    /// The revision at which the watch began is gone: the state is read instead, and the next watch begins after it.
+    /// The revision at which the watch began was compacted: the state is read instead, and the next watch begins after
+    /// it.
     private func readAnew(after response: WatchResponse) async throws(PortError) {
         if (response.compactRevision?.value ?? 0) > 0 {
             _ = try await readState()
@@ -139,7 +141,8 @@ extension EtcdCoordinationStore {
         warm.withLock { $0.watched = max($0.watched, newest) }
     }
 
-    /// A member that is cut off, or a connection that is, keeps a watch open and silent. What is learned otherwise shows it.
+    /// A partitioned member or connection leaves a watch open but silent. Revisions seen in other responses reveal the
+    /// lag.
     private func noticeLag() async throws(PortError) {
         while true {
             let newest = warm.withLock { $0.image.newest }
@@ -180,7 +183,7 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// Publishes how far the copy goes: at first, and then seldom.
+    /// Publishes how far the copy goes: once at start, then infrequently.
     private func tellCopied(_ position: JournalPosition) async throws(PortError) {
         let told = try known().copies[controller]
         guard position.rawValue >= (told?.rawValue ?? 0) + bounds.recordsAtOnce || told == nil else { return }
@@ -192,7 +195,7 @@ extension EtcdCoordinationStore {
         try update { image throws(PortError) in try image.take(part, value, at: revision) }
     }
 
-    /// Keeps etcd small while this controller leads, until it is cancelled.
+    /// Trims and compacts etcd while this controller leads, until it is cancelled.
     private func tidy() async throws {
         var trimmed: UInt64 = 0
         var compacted: Int64 = 0
@@ -216,9 +219,9 @@ extension EtcdCoordinationStore {
         return state.snapshot.leader == process.controller && state.leadingProcess == process.process
     }
 
-    /// Takes records out that every controller of the set has copied.
+    /// Deletes the records that every controller of the set has copied.
     ///
-    /// - Returns: the last record that is out.
+    /// - Returns: the last record deleted.
     private func trim(_ image: StateImage, from trimmed: UInt64) async throws(PortError) -> UInt64 {
         let members = image.state.snapshot.controllerSet.everyone
         let held = members.map { image.copies[$0]?.rawValue ?? 0 }.min() ?? 0
@@ -246,7 +249,7 @@ extension EtcdCoordinationStore {
             try await client.compact(to: target)
         } catch {
             switch error.code {
-            // The operators of etcd may have it compacted already.
+            // etcd's operators may have compacted it already.
             case .conditionFailed: break
             case .rejected:
                 try await noteRefusal(at: image.complete)
@@ -272,7 +275,7 @@ extension EtcdCoordinationStore {
 
     private static var ownCompaction: String { "start each of its members with --auto-compaction-retention=1h" }
 
-    /// Whether etcd still has what stood there at a revision.
+    /// Whether etcd still has the history of a revision.
     private func holds(_ revision: Int64) async throws(PortError) -> Bool {
         guard revision > 0 else { return false }
         do throws(PortError) {
@@ -286,7 +289,7 @@ extension EtcdCoordinationStore {
     }
 }
 
-/// The last sign of life of a leader, and when it was first seen on this machine's clock.
+/// The last heartbeat of a leader, and when it was first seen on this machine's clock.
 struct LeaderSign: Sendable {
     /// The revisions of what only a leader writes.
     private var revisions: [Int64]
@@ -297,7 +300,7 @@ struct LeaderSign: Sendable {
         seen = now
     }
 
-    /// A change is a sign of life.
+    /// A change is a heartbeat.
     mutating func look(at image: StateImage, _ now: Instant) {
         let present = Self.revisions(in: image)
         guard present != revisions else { return }

@@ -11,17 +11,18 @@ import Synchronization
 /// transaction that succeeds only if everything it may depend on is unchanged (``WriteScope``). A refusal based on the known state
 /// is checked with a linearisable read before it is returned.
 ///
-/// Leadership is a record with a term, and a beat that its leader renews. A controller that has seen no beat for
-/// `leaderSilence` on its own clock takes over by compare-and-set of the next term; that is safe, since every write carries
-/// its term, and faster than a lease of etcd, which lasts two seconds at least and is ended by a member that may itself be gone.
+/// Leadership is a record with a term, and a heartbeat that its leader renews. A controller that has seen no heartbeat
+/// for `leaderSilence` on its own clock takes over by compare-and-set of the next term; that is safe, since every write
+/// carries its term, and faster than a lease of etcd, which lasts two seconds at least and is expired by a member that
+/// may itself be gone.
 package final class EtcdCoordinationStore: CoordinationStore {
     struct Warm {
         var image: StateImage
         var sign: LeaderSign
-        /// When etcd has last answered, or told of a change.
+        /// When etcd last responded or delivered a watch event.
         var heardAt: Instant
         var session = EtcdSession()
-        /// Why nothing more may be written.
+        /// Why all further writes are refused.
         var damage: PortError?
         /// The last revision that the watch has delivered.
         var watched: Int64 = 0
@@ -48,10 +49,11 @@ package final class EtcdCoordinationStore: CoordinationStore {
     let journal: FollowedJournal
     private let initialControllers: [ControllerID]
 
-    /// How long a leader may be silent before another takes over: three of its beats.
+    /// How long a leader may be silent before another takes over: three of its heartbeats.
     package static let defaultLeaderSilence = Duration.milliseconds(1500)
 
-    /// Where a leader may be silent for longer, etcd is asked meanwhile: only so is its own silence told from the leader's.
+    /// With a longer leader timeout, etcd is polled meanwhile: only that distinguishes an etcd outage from a silent
+    /// leader.
     private static let longestUnasked = Duration.seconds(2)
 
     /// A lost race costs one round trip, and each means that another write succeeded: so many in a row are no accident.
@@ -122,7 +124,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
     /// - Throws: ``PortError`` `.rejected` for files that cannot be used; the old certificate then stays in use.
     package func reloadFiles() throws(PortError) { try client.reloadFiles() }
 
-    /// Ends the session and the connections. Nothing may be asked afterwards.
+    /// Ends the session and the connections. No requests may be made afterwards.
     package func close() async {
         feed.end()
         await endSession()
@@ -141,7 +143,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
 // MARK: - Writes
 
 extension EtcdCoordinationStore {
-    /// A write that was done.
+    /// A committed write.
     package struct Performed<Answer: Sendable>: Sendable {
         package var answer: Answer
         /// The revision of etcd at which it was done; that of the write before, for one that changed nothing.
@@ -152,12 +154,12 @@ extension EtcdCoordinationStore {
         package var state: CoordinationState?
     }
 
-    /// Does a write, and returns etcd's revision with it.
+    /// Performs a write, and returns etcd's revision with it.
     ///
     /// - Parameters:
     ///   - write: the write.
     ///   - readsBack: whether the state after the write is read in the same transaction.
-    /// - Returns: its answer.
+    /// - Returns: its response.
     /// - Throws: the ``PortError``s of ``CoordinationStore``.
     package func perform<Answer>(
         _ write: StateWrite<Answer>,
@@ -173,7 +175,7 @@ extension EtcdCoordinationStore {
                 image = fresh
                 isDoubtful = isDoubtful || mayBeDone
             case .refused(let refusal):
-                // An earlier try without an answer may have succeeded, and so be the reason for this refusal.
+                // An earlier try without a response may have succeeded, and so be the reason for this refusal.
                 if isDoubtful { throw PortError(.outcomeUnknown, "etcd did not answer, and now: \(refusal.message)") }
                 guard !isFresh else { throw PortError(.conditionFailed, refusal.message) }
                 image = try await readState()
@@ -186,16 +188,17 @@ extension EtcdCoordinationStore {
             : PortError(.unavailable, "\(words), and nothing was written")
     }
 
-    /// The result of one try.
+    /// The result of one attempt.
     enum Attempt<Answer: Sendable> {
         case done(Performed<Answer>)
-        /// A condition did not hold. The state as it was then, and whether an earlier sending of the same may be why.
+        /// A condition failed. Carries the state at that time, and whether an earlier attempt of the same write may be
+        /// the cause.
         case lost(StateImage, mayBeDone: Bool)
-        /// The rules refuse it on the image.
+        /// The rules reject it, based on the cached state.
         case refused(StoreRefusal)
     }
 
-    /// Decides on an image and does it, if all that the decision may depend on is still so.
+    /// Decides on an image and commits, provided that nothing the decision depends on has changed.
     private func attempt<Answer>(
         _ write: StateWrite<Answer>,
         on image: StateImage,
@@ -231,8 +234,8 @@ extension EtcdCoordinationStore {
         return .done(Performed(answer: decision.answer, revision: revision, isChange: isChange, state: after))
     }
 
-    /// Whether a record whose sending got no answer was written. If it was not, it never will be: what it was conditional
-    /// on has changed.
+    /// Whether a record whose write got no response was committed. If not, it never will be: its conditions no longer
+    /// hold.
     private func isInJournal(_ entry: StoredEntry, of image: StateImage) async throws(PortError) -> Bool {
         guard image.journalEnd.position >= entry.position else { return false }
         if image.journalEnd.position == entry.position { return image.journalEnd.hash == entry.hash }
@@ -246,7 +249,7 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// The state as it is now, regardless of the known one.
+    /// Reads the current state, bypassing the cache.
     func readState() async throws(PortError) -> StateImage {
         let known = try known()
         let (response, _) = try await client.transact(TransactionRequest(success: StateTransaction.reads(keys)), .read)
@@ -259,13 +262,15 @@ extension EtcdCoordinationStore {
         return response.header?.revision?.value ?? 0
     }
 
-    /// Linearisable answers of one cluster never go back, unless its data did (safety contract, 3.1 rule 8). From then on this store is
-    /// unavailable for good, but not damaged: the controller runs on, so that leases are renewed and operators are paged.
+    /// Linearisable responses of one cluster never go back, unless its data did (safety contract, 3.1 rule 8). From
+    /// then on this store is unavailable permanently, but not damaged: the controller runs on, so that leases are
+    /// renewed and operators are paged.
     ///
     /// - Parameters:
     ///   - known: what was known before the request was sent.
-    ///   - header: that of the answer.
-    ///   - journalEnd: the revision of the journal's end, if the answer has it. A restore may raise etcd's own revision, but not that.
+    ///   - header: that of the response.
+    ///   - journalEnd: the revision of the journal's end, if the response has it. A restore may raise etcd's own
+    ///     revision, but not that.
     /// - Throws: ``PortError`` `.unavailable`.
     func requireNoSetBack(from known: StateImage, to header: ResponseHeader?, journalEnd: Int64?) throws(PortError) {
         let hasLostRecords = journalEnd.map { $0 < known.revision(of: .journalEnd) } ?? false
@@ -277,7 +282,7 @@ extension EtcdCoordinationStore {
         try update { _ throws(PortError) in throw setBack }
     }
 
-    /// Takes in the state that an answer brings, and returns it alone: what is known besides may be of other revisions.
+    /// Applies the state in a response, and returns only that state: the rest of the cache may be from other revisions.
     private func take(stateIn response: TransactionResponse, at revision: Int64) throws(PortError) -> StateImage {
         let values = response.stateValues(keys)
         try update { image throws(PortError) in try image.take(values, completeAt: revision) }
@@ -287,17 +292,17 @@ extension EtcdCoordinationStore {
     }
 }
 
-// MARK: - What is known
+// MARK: - Cached state
 
 extension EtcdCoordinationStore {
-    /// - Throws: the damage that was found, ever.
+    /// - Throws: any corruption that was ever detected.
     func known() throws(PortError) -> StateImage {
         let (image, damage) = warm.withLock { ($0.image, $0.damage) }
         if let damage { throw damage }
         return image
     }
 
-    /// Takes in news, and tells all watchers.
+    /// Applies an update, and notifies all watchers.
     func update(_ change: (inout StateImage) throws(PortError) -> Void) throws(PortError) {
         let now = time.now.instant
         let damage: PortError? = warm.withLock { warm in
@@ -333,8 +338,8 @@ extension EtcdCoordinationStore {
         )
     }
 
-    /// Two hosts with one controller's files would replace each other's process for ever. The one that is online stays; the session of
-    /// one that has ended, on another host or before a reboot, expires within seconds.
+    /// Two hosts with one controller's files would replace each other's process forever. The one that is online stays;
+    /// the session of one that has exited, on another host or before a reboot, expires within seconds.
     private func refuseClone(of controller: ControllerID) async throws(PortError) {
         guard let instance else { return }
         let end = time.now.instant + .seconds(EtcdSession.seconds * 3)
@@ -418,15 +423,16 @@ extension EtcdCoordinationStore {
 // MARK: - Election
 
 extension EtcdCoordinationStore {
-    /// Whether another leads, as far as is known, and this process may wait for its turn. What keeps it from that is decided
-    /// on what is stored.
+    /// Whether another controller is known to lead, and this process may wait for its turn. Whatever would disqualify
+    /// it is decided on the stored state.
     private func isAnotherLeading(_ process: ControllerProcess, _ state: CoordinationState) -> Bool {
         guard let leader = state.snapshot.leader, leader != process.controller else { return false }
         return state.processes[process.controller] == process.process
             && state.snapshot.controllerSet.includes(process.controller)
     }
 
-    /// One try with the known state: if another controller wrote meanwhile, it is alive, or leads. The new state then decides.
+    /// One attempt with the cached state: if another controller wrote meanwhile, it is alive, or leads. The new state
+    /// then decides.
     private func takeOver(_ process: ControllerProcess, on image: StateImage) async throws(PortError) -> Term? {
         if case .done(let won) = try await attempt(.takeOver(process), on: image) {
             logger.notice("leadership taken over", metadata: ["silence": "\(leaderSilence.text)"])
@@ -449,7 +455,7 @@ extension EtcdCoordinationStore: BackupSource {
 }
 
 extension TransactionResponse {
-    /// The parts of the state that it brings.
+    /// The parts of the state that it contains.
     func stateValues(_ keys: KeySpace) -> [(Part, Data, Int64)] {
         let pairs = (responses ?? []).compactMap(\.range).flatMap { $0.kvs ?? [] }
         return pairs.compactMap { pair in

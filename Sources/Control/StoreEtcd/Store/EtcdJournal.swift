@@ -9,7 +9,7 @@ struct EtcdJournal: Sendable {
     let client: EtcdClient
     let keys: KeySpace
 
-    /// Asked at once. Pages that turn out too long for one answer are cut in halves.
+    /// The page size. A page that is too large for one response is halved.
     private static let recordsAtOnce = 256
 
     /// The entries after the end of a chain, in order, at most `limit`.
@@ -59,7 +59,7 @@ struct EtcdJournal: Sendable {
         )
     }
 
-    /// The oldest record that is still there.
+    /// The oldest record that has not been trimmed.
     func first() async throws(PortError) -> JournalPosition? { try await read(from: 0, count: 1)?.first?.position }
 
     /// - Returns: `nil` if it is missing.
@@ -67,7 +67,7 @@ struct EtcdJournal: Sendable {
         try await read(from: position, count: 1)?.first { $0.position == position }
     }
 
-    /// - Returns: `nil` where so many are too long for one answer.
+    /// - Returns: `nil` if so many are too long for one response.
     private func read(from position: JournalPosition, count: Int) async throws(PortError) -> [StoredEntry]? {
         let range = keys.records(from: position)
         let request = RangeRequest(key: range.key, rangeEnd: range.end, limit: WireNumber(Int64(count)))
@@ -95,7 +95,7 @@ enum JournalValue {
 
     static func encode(_ entry: StoredEntry) -> Data { Data(Array(Hex.encode(entry.hash).utf8) + [0x20] + entry.bytes) }
 
-    /// - Throws: ``PortError`` `.damaged` for what no store has written.
+    /// - Throws: ``PortError`` `.damaged` for a malformed value.
     static func decode(_ value: Data, at position: JournalPosition) throws(PortError) -> StoredEntry {
         let bytes = Array(value)
         guard bytes.count > hashDigits + 1, bytes[hashDigits] == 0x20,
@@ -112,11 +112,11 @@ struct FollowedJournal: Sendable {
     let remote: EtcdJournal
     let copy: any JournalCopy
 
-    /// Read and copied at once.
+    /// The batch size for reading and copying.
     private static let recordsAtOnce = 1000
 
-    /// Records after a position, in order, at most `limit`. Linearisable: where the copy alone could be too short, etcd is
-    /// asked for what follows it.
+    /// Records after a position, in order, at most `limit`. Linearisable: where the copy alone could be too short, etcd
+    /// is queried for what follows it.
     func records(after position: JournalPosition, limit: Int) async throws(PortError) -> [JournalRecord] {
         guard limit > 0 else { return [] }
         let held = try await copy.records(after: position, limit: limit)
@@ -126,10 +126,10 @@ struct FollowedJournal: Sendable {
         return try await copy.records(after: position, limit: limit)
     }
 
-    /// Copies all that etcd has and the copy has not.
+    /// Copies all records that the copy lacks from etcd.
     ///
     /// - Returns: the end of the copy.
-    /// - Throws: ``PortError`` `.rejected` where etcd no longer has what follows the copy, `.damaged` where what it has does
+    /// - Throws: ``PortError`` `.rejected` if etcd no longer has what follows the copy, `.damaged` if what it has does
     ///   not follow.
     @discardableResult
     func catchUp() async throws(PortError) -> JournalChain {
@@ -162,7 +162,7 @@ package enum EtcdJournalCheck {
     ///   - cluster: the name of the cluster.
     ///   - chain: the copy's chain at a position; `nil` beyond its end.
     /// - Returns: the last record in etcd.
-    /// - Throws: ``PortError`` `.damaged` with the first record that does not follow, `.rejected` where some are missing
+    /// - Throws: ``PortError`` `.damaged` with the first record that does not follow, `.rejected` if some are missing
     ///   between the copy and etcd, `.unavailable` without a quorum.
     package static func verify(
         _ settings: EtcdSettings,
@@ -214,7 +214,7 @@ package enum EtcdJournalCheck {
     }
 }
 
-/// How much is kept in etcd, and how often the leader looks whether it is more.
+/// etcd retention limits, and how often the leader enforces them.
 package struct EtcdBounds: Sendable {
     /// Records that stay in etcd although every controller has them, so that a controller that was away can catch up. At a
     /// kilobyte each they are 10 MB, while etcd holds 2 GB by default.
@@ -222,14 +222,15 @@ package struct EtcdBounds: Sendable {
     /// How many records are removed at once, and after how many a controller publishes the end of its copy: every publication is
     /// a write, and every removed record is an event for each watch.
     package var recordsAtOnce: UInt64 = 1000
-    /// Old values that stay: more than an hour of beats. A watch that was cut off for longer begins with a new reading.
+    /// Revisions to retain: more than an hour of heartbeats. A watch that was disconnected for longer starts with a
+    /// full read.
     package var revisionsKept: Int64 = 10_000
-    /// With more old values, etcd is not being kept small: if it refuses compaction to Holdfast, its own removes them earlier, as long
-    /// as it keeps no more than half a day.
+    /// Beyond this many revisions, etcd is not being compacted. If it denies compaction to Holdfast, its
+    /// auto-compaction removes them earlier, provided that it retains at most half a day.
     package var mostRevisions: Int64 = 200_000
     /// How often to check whether records can be removed.
     package var tidyEvery = Duration.seconds(10)
-    /// How long after its start a controller begins with that.
+    /// How long after start-up a controller begins trimming.
     package var firstTidyAfter = Duration.zero
 
     package init() {}

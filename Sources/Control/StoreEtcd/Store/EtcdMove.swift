@@ -2,8 +2,8 @@ import Domain
 import JournalFormat
 import Ports
 
-// A single controller moves its store into an empty etcd (safety contract, 3.1 rule 8). Unlike a restore, this loses nothing: epochs,
-// process numbers, lease terms and last grants arrive as they are, so no lease has to end.
+// A single controller moves its store into an empty etcd (safety contract, 3.1 rule 8). Unlike a restore, this loses
+// nothing: epochs, process numbers, lease terms and last grants arrive as they are, so no lease has to expire.
 extension EtcdRestore {
     /// Writes the whole journal, so that new controllers can copy it, and then the state. After a crash it can be repeated.
     ///

@@ -13,15 +13,15 @@ struct EtcdSession: Sendable {
         published = (publication, by: process)
     }
 
-    /// How long the opinions of a controller stay after its last sign of life. Opinions oblige nothing, but one from a lost controller
-    /// must not count towards a majority for long.
+    /// How long the opinions of a controller stay after its last heartbeat. Opinions are not binding, but one from a
+    /// lost controller must not count towards a majority for long.
     static let seconds: Int64 = 5
-    /// Two may be lost.
+    /// Tolerates two lost keep-alives.
     static let keepAliveEvery = Duration.milliseconds(1500)
 }
 
 extension EtcdCoordinationStore {
-    /// The present lease, or a new one.
+    /// The current lease, or a new one.
     func session() async throws(PortError) -> WireNumber {
         if let lease = warm.withLock({ $0.session.lease }) { return lease }
         guard let granted = try await client.grantLease(seconds: EtcdSession.seconds).id else {
@@ -35,7 +35,7 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// Runs an operation that needs the session, and repeats it with a new one if the session has ended.
+    /// Runs an operation that needs the session, and repeats it with a new one if the session has expired.
     func inSession(_ body: () async throws(PortError) -> Void) async throws(PortError) {
         do throws(PortError) { try await body() } catch {
             guard error.message == EtcdClient.leaseEnded else { throw error }
@@ -44,7 +44,7 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// Keeps the session alive, until it is cancelled. Opinions that ended with a session are published again.
+    /// Keeps the session alive, until it is cancelled. Opinions that expired with a session are published again.
     func keepSession() async throws {
         while true {
             try await time.sleep(until: time.now.instant + EtcdSession.keepAliveEvery)
@@ -60,7 +60,7 @@ extension EtcdCoordinationStore {
         }
     }
 
-    /// A planned end leaves no opinions behind.
+    /// A graceful shutdown leaves no opinions behind.
     func endSession() async {
         guard let lease = warm.withLock({ $0.session.lease }) else { return }
         // If this fails, the lease expires.

@@ -50,7 +50,7 @@ extension DNSAlias {
     )
 }
 
-/// What stands in place of values.
+/// An alias target, used instead of values.
 private struct Alias: Sendable {
     var alias = DNSAlias.keys.start
 

@@ -15,7 +15,7 @@ extension Detection {
         namedFirst: ["lease"]
     )
 
-    /// The section `lease`, of which the model has the last key beside the others.
+    /// The `lease` section. The model stores its last key separately from the other terms.
     struct LeaseSection: Sendable {
         var terms = LeaseTerms()
         var handOver: Duration?

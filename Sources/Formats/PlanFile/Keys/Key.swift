@@ -4,15 +4,15 @@ import YAML
 /// One key of a section: everything that Holdfast knows about it.
 struct Key<Model: Sendable>: Sendable {
     let name: String
-    /// How its value is written, for people.
+    /// The syntax of its value, for documentation.
     let value: String
-    /// One line for people.
+    /// A one-line description.
     let meaning: String
     /// What to do where the key is missing; `nil` if it may be missing.
     var remedy: String?
-    /// The default for people, where it follows from other keys or is no value of the model.
+    /// The documented default, if it derives from other keys or is not a value of the model.
     var fallback: String?
-    /// Reads what stands under the key into the model.
+    /// Reads the key's value into the model.
     var read: @Sendable (inout Model, PlanPart) -> Void = { _, _ in }
     /// What follows from the key or its absence, such as the defaults of the keys below it.
     var then: @Sendable (inout Model, _ section: PlanPart) -> Void = { _, _ in }
@@ -53,7 +53,7 @@ extension Key {
         )
     }
 
-    /// The `with:` of something that `uses` a kind. It stands below that key.
+    /// The `with:` of something that `uses` a kind. It follows that key.
     static func parameters<SomeKind: Kind>(
         _ property: WritableKeyPath<Model, Parameters> & Sendable,
         of use: KeyPath<Model, Use<SomeKind>> & Sendable
@@ -157,7 +157,7 @@ struct KeyTable<Model: Sendable>: Sendable {
         } else {
             let others = keys.map(\.name).filter { !namedFirst.contains($0) }
             let remedy = entry.key.remedy(among: likelyKey(for: entry, in: section).map { [$0] } ?? namedFirst + others)
-            // In `{verdict: failed, unreachable}` it was to be a second value.
+            // In `{verdict: failed, unreachable}`, the key was meant as a second value.
             let isLone = entry.value.kind == "nothing" && entry.keyPlace.line == section.tree.place.line
             let list = isLone ? "; for several values write [ONE, OTHER]" : ""
             section.refuse(.unknownKey, "unknown key \"\(entry.key)\"; \(remedy)\(list)", at: entry.keyPlace)

@@ -1,9 +1,9 @@
 import Domain
 import Foundation
 
-/// A way to write a value: for people, in a plan that is read, and in a plan that is shown.
+/// A value's syntax: its description, its parser and its formatter.
 struct Notation<Value: Sendable>: Sendable {
-    /// What people have to write, such as `a whole number`.
+    /// The expected syntax, such as `a whole number`.
     let text: String
     /// `nil`, with a finding, if something else is written.
     let read: @Sendable (PlanPart) -> Value?
@@ -59,7 +59,7 @@ extension Notation<String> {
 }
 
 extension String {
-    /// Without those at its end, which a block of YAML and a file have, and no one means.
+    /// Without trailing line breaks, which YAML block scalars and files add.
     var withoutLastBreaks: String {
         var text = self
         while text.last?.isNewline == true { text.removeLast() }
@@ -72,7 +72,7 @@ extension Notation where Value: Identifier {
 }
 
 extension Notation {
-    /// What may stand after `uses:`. Lint refuses unknown kinds.
+    /// The value of `uses:`. Lint rejects unknown kinds.
     static func kind<SomeKind: Kind>() -> Notation where Value == Use<SomeKind> {
         Notation("a text", read: { Use($0) }, write: { .text($0.name) })
     }
@@ -133,7 +133,7 @@ extension Notation {
         Notation(text: "a table", read: { table.read($0) }, write: { table.outline(of: $0) })
     }
 
-    /// A table of sections whose keys are the names that people gave them.
+    /// A table of sections keyed by user-defined names.
     static func named<Element, Name: Identifier>(
         _ table: KeyTable<Element>,
         by name: WritableKeyPath<Element, Name> & Sendable

@@ -3,7 +3,7 @@ import Runbook
 
 extension Scenario {
     static let keys = KeyTable(
-        // Asking a person first is the careful default.
+        // Requiring approval is the safe default.
         Scenario(id: "", when: Trigger(verdicts: []), mode: .approval, movesRegion: false, runbook: []),
         .optional("title", \.title, .text, "its heading in `holdfast plan render`"),
         .optional("description", \.summary, .text, "what has gone wrong, as people notice it"),

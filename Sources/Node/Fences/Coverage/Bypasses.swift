@@ -31,7 +31,7 @@ struct Bypasses: Sendable {
         /// A session was in a transaction that had written.
         fileprivate(set) var hasWritten = false
 
-        /// A backup or a DBA's terminal is no application. But a job that writes with psql again and again is.
+        /// A backup or a DBA's terminal is no application. A job that repeatedly writes with psql is.
         var isClient: Bool { !isAdministration || writes.count >= Bypasses.writesOfJob }
 
         /// Samples miss short sessions, so a path that has been in use for longer is remembered for longer.
@@ -40,7 +40,7 @@ struct Bypasses: Sendable {
 
     private(set) var paths: [Path: Sightings] = [:]
 
-    /// Takes the sessions that bypass the fence at the moment.
+    /// Records the sessions that bypass the fence at the moment.
     mutating func note(_ sessions: [ClientSession], at now: Instant) {
         paths = paths.filter { $0.value.forgottenAt > now }
         for session in sessions where paths.count < Self.mostPaths || paths[Path(session)] != nil {
@@ -55,6 +55,6 @@ struct Bypasses: Sendable {
     }
 
     private static let writesOfJob = 3
-    /// One is enough to hold a failover; more only inform.
+    /// One is enough to block a failover; more are only informational.
     private static let mostPaths = 1000
 }

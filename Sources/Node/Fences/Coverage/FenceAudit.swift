@@ -10,11 +10,11 @@ import PostgreSQL
 
 /// Measures whether one fence does what it promises: who can bypass it, and whether a server of this host commits while it is closed.
 package actor FenceAudit {
-    /// What it has found.
+    /// The audit's results.
     package struct Findings: Hashable, Sendable {
         /// How clients can go on writing while the fence is closed, each with its fix.
         package var gaps: [String] = []
-        /// Why that cannot be told.
+        /// Why coverage cannot be determined.
         package var blindSpots: [String] = []
         package var breach: FenceBreach?
 
@@ -44,7 +44,7 @@ package actor FenceAudit {
         let probe: ActivityProbe
         let coverage: ServerCoverage?
         let splitBrain: SplitBrainGuard?
-        /// What a server does not tell now is as it was known before.
+        /// The last findings, which remain in effect while the server does not respond.
         var known = Findings()
     }
 
@@ -57,7 +57,7 @@ package actor FenceAudit {
     ///   - definition: what it was made of.
     ///   - databases: all that agent.yaml defines.
     ///   - environment: variables that may contain connection strings.
-    ///   - guarding: `nil` where nothing may be changed.
+    ///   - guarding: `nil` if nothing may be changed.
     package init(
         of fence: any Fence,
         _ definition: FenceDefinition,
@@ -167,7 +167,7 @@ extension DatabaseDefinition {
         fence.kind == .nftables && server != nil && connection(named: name, in: environment)?.usesSocket == true
     }
 
-    /// `nil` where it cannot be read.
+    /// `nil` if it cannot be read.
     package func connection(named name: DatabaseName, in environment: [String: String]) -> ConnectionString? {
         (try? place.connectionString(of: name, in: environment)).flatMap { try? ConnectionString($0) }
     }

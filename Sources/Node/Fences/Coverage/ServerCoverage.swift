@@ -19,13 +19,13 @@ actor ServerCoverage {
     private var isCovered: [String: Bool] = [:]
     private var bypasses = Bypasses()
     private var rights: [Bypasses.Path: (mayWrite: Bool, until: Instant)] = [:]
-    /// Paths of which a process of this host was found to relay a fenced port, and until when that is believed.
+    /// Paths of which a process of this host was found to relay a fenced port, and when that result expires.
     private var relayed: [Bypasses.Path: Instant] = [:]
 
     /// - Parameters:
     ///   - name: the server's name in agent.yaml.
     ///   - fence: the fence.
-    ///   - probe: asks the server.
+    ///   - probe: queries the server.
     ///   - dialledPort: the port in the agent's connection string.
     ///   - ignored: roles and addresses that the operator vouches for.
     init(
@@ -46,7 +46,7 @@ actor ServerCoverage {
 
     /// - Parameters:
     ///   - activity: a sample of the server.
-    ///   - asked: when the server was asked for it.
+    ///   - asked: when the server was queried.
     /// - Returns: how clients can go on writing while the fence is closed, each with its fix.
     func gaps(in activity: ServerActivity, asked: Instant) async -> [String] {
         let fenced = activity.tableFences.filter { $0.value == ruleset.application }.keys.sorted()
@@ -88,8 +88,8 @@ actor ServerCoverage {
         }
     }
 
-    /// Whether a session that the fence has not seen comes from a proxy behind a fenced port, as with a container's published port; `nil`
-    /// where this host has translated its address, or it has ended.
+    /// Whether a session that the fence has not seen comes from a proxy behind a fenced port, as with a container's
+    /// published port; `nil` if this host has translated its address, or it has ended.
     private func isRelayed(_ session: ClientSession) async -> Bool? {
         guard let client = session.endpoint, !client.address.isLoopback,
             HostAddresses.all.contains(client.address.description)
@@ -103,7 +103,8 @@ actor ServerCoverage {
         return isRelayed
     }
 
-    /// Monitoring and reports do not count. A role whose rights cannot be read does.
+    /// Read-only roles, such as those for monitoring and reports, do not count. A role whose privileges cannot be read
+    /// does.
     private func mayWrite(_ path: Bypasses.Path) async -> Bool {
         if let known = rights[path] { return known.mayWrite }
         let answer = await DedicatedThread.run { [probe] () -> Bool? in

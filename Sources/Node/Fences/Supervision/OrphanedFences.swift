@@ -7,8 +7,8 @@ import Ports
 /// Closes the fences that a dead agent has left open (the agent binary's `--fence-expired`).
 ///
 /// Each time an agent dies, a separate process starts for this. It keeps running when the agent restarts. It leaves a
-/// fence alone only when another agent lives *and* has taken over the leases. A successor that starts but hangs before
-/// that does not count.
+/// fence alone only when another agent is alive *and* has taken over the leases. A successor that starts but hangs
+/// before that does not count.
 package struct OrphanedFences: Sendable {
     /// The result for one fence.
     package enum Outcome: Hashable, Sendable {
@@ -27,7 +27,7 @@ package struct OrphanedFences: Sendable {
         self.log = log
     }
 
-    /// Closes each fence when its lease has ended, or at once where there is no lease.
+    /// Closes each fence when its lease has expired, or at once where there is no lease.
     ///
     /// - Returns: the result for each application.
     package func closeAtDeadlines() async -> [ApplicationID: Outcome] {
@@ -89,7 +89,7 @@ package struct OrphanedFences: Sendable {
         return await DedicatedThread.run { try? LeaseRecord.read(path) }
     }
 
-    /// The agent that wrote the record, if it lives.
+    /// The agent that wrote the record, if it is alive.
     private func owner(of record: LeaseRecord?) async -> ProcessNumber? {
         guard let record else { return nil }
         let path = directories.processLock(record.process)

@@ -83,7 +83,7 @@ extension ServiceUnit {
         return ServiceUnit(texts: texts.compactMap { $0 })
     }
 
-    /// The agent's unit, as people find it who have installed the packages.
+    /// The path of the agent's unit when installed from the packages.
     package static let usualPath = "/lib/systemd/system/holdfast-agent.service"
 
     /// The service of systemd that this process belongs to, by its control group (cgroups(7)); `nil` outside of one.
@@ -104,7 +104,7 @@ extension ServiceUnit {
         return ServiceUnit(shown: output.lines)
     }
 
-    /// Parses the output of `systemctl show`; `nil` where the unit is not loaded.
+    /// Parses the output of `systemctl show`; `nil` if the unit is not loaded.
     init?(shown lines: [String]) {
         guard lines.contains("LoadState=loaded") else { return nil }
         // It shows times under other names.
@@ -146,7 +146,7 @@ extension ServiceUnit {
         return (url.deletingLastPathComponent().path, url.lastPathComponent)
     }
 
-    /// The directories that people and packages write to; earlier ones have priority.
+    /// The directories that administrators and packages write to; earlier ones have priority.
     private static let systemDirectories = [
         "/etc/systemd/system.control", "/run/systemd/system.control", "/run/systemd/transient", "/etc/systemd/system",
         "/run/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system",

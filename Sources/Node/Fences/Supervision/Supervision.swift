@@ -11,7 +11,7 @@ package struct Supervision: Hashable, Sendable {
     }
 
     /// The time that systemd needs on an unloaded host to kill a process, notice its end, and start `ExecStopPost` and
-    /// the transient unit that closes the fence, with some reserve.
+    /// the transient unit that closes the fence, with some margin.
     package static let usualKill = Duration.milliseconds(500)
 
     /// The argument with which an agent binary closes, at the deadline, the fences that a dead agent has left open.

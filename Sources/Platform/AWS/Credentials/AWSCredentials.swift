@@ -21,7 +21,7 @@ package struct AWSCredentials: Equatable, Sendable {
     ]
 }
 
-/// Where to look for credentials. It is done for each request, so that renewed ones need no restart.
+/// Where to find credentials. They are resolved for each request, so that rotating them needs no restart.
 package enum AWSCredentialSource: Hashable, Sendable {
     /// Wherever the AWS command line looks for them.
     case environment
@@ -29,7 +29,7 @@ package enum AWSCredentialSource: Hashable, Sendable {
     case file(String, profile: String)
 }
 
-/// Credentials for a while.
+/// Credentials that expire.
 struct TemporaryCredentials: Equatable, Sendable {
     let credentials: AWSCredentials
     /// When they expire; `nil` where that is not said.
@@ -39,8 +39,8 @@ struct TemporaryCredentials: Equatable, Sendable {
 }
 
 extension TemporaryCredentials {
-    /// Reads what an instance, a container or a program says (Amazon EC2 User Guide, "Retrieve security credentials from instance
-    /// metadata"; AWS SDKs and Tools Reference Guide, "Process credential provider").
+    /// Parses the credentials from an instance, a container or a program (Amazon EC2 User Guide, "Retrieve security
+    /// credentials from instance metadata"; AWS SDKs and Tools Reference Guide, "Process credential provider").
     ///
     /// - Returns: `nil` for anything without credentials.
     init?(json answer: [UInt8]) {
@@ -57,7 +57,7 @@ extension TemporaryCredentials {
         self.init(credentials: credentials, end: end)
     }
 
-    /// Reads what the token service says (AWS Security Token Service API Reference, "Credentials").
+    /// Parses an STS response (AWS Security Token Service API Reference, "Credentials").
     ///
     /// - Returns: `nil` for anything without credentials.
     init?(xml answer: [UInt8]) {

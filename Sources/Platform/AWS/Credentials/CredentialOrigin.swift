@@ -1,21 +1,21 @@
 import Cryptography
 import Domain
 
-/// Who has the credentials.
+/// Where the credentials come from.
 indirect enum CredentialOrigin: Equatable, Sendable {
     case keys(AWSCredentials)
     /// A program that prints them, with the place of the setting that names it.
     case command(String, at: String)
-    /// The token service lends them to the holder of others.
+    /// STS issues them in exchange for other credentials.
     case role(AssumedRole, by: CredentialOrigin)
-    /// The token service lends them to the holder of a token, which is in a file.
+    /// STS issues them in exchange for a token, which is in a file.
     case webIdentity(AssumedRole, tokenFile: String)
     case container(ContainerService)
     /// The role of this EC2 instance, by the URL of its metadata service.
     case instance(String)
 }
 
-/// A role to act in (AWS Security Token Service API Reference, "AssumeRole").
+/// A role to assume (AWS Security Token Service API Reference, "AssumeRole").
 struct AssumedRole: Hashable, Sendable {
     var arn: String
     var sessionName = "holdfast"
@@ -29,10 +29,10 @@ struct AssumedRole: Hashable, Sendable {
 struct CredentialSearch {
     let environment: [String: String]
     var profiles = SharedProfiles([])
-    /// The region of the service that is asked; its token service is asked where the environment names no other.
+    /// The region of the target service; its STS endpoint is used unless the environment names another.
     let region: String
 
-    /// Who has the credentials, where the environment has no keys itself. Throws what to correct.
+    /// Where the credentials come from, if the environment has no keys itself. Errors say what to correct.
     func origin(profile name: String) throws(AWSFailure) -> CredentialOrigin {
         guard profiles[name] != nil || (self["AWS_PROFILE"] ?? self["AWS_SHARED_CREDENTIALS_FILE"]) == nil else {
             let places = profiles.files.joined(separator: " or ")
@@ -49,7 +49,7 @@ struct CredentialSearch {
         return try instance()
     }
 
-    /// Who has the credentials by the profile alone. Throws what to correct.
+    /// Where the credentials come from, by the profile alone. Errors say what to correct.
     func origin(onlyIn name: String) throws(AWSFailure) -> CredentialOrigin {
         guard let found = try origin(in: name, region: region(of: name)) else {
             let remedy = "write aws_access_key_id and aws_secret_access_key below [\(name)]"
@@ -68,7 +68,7 @@ struct CredentialSearch {
     ) throws(AWSFailure) -> CredentialOrigin? {
         guard let profile = profiles[name] else { return nil }
         let hasKeys = profile["aws_access_key_id"] != nil
-        // A profile may lend itself its keys.
+        // A profile may be its own `source_profile`.
         if let role = profile["role_arn"], borrowers.isEmpty || !hasKeys {
             return try origin(of: role, in: name, profile, region: region, for: borrowers)
         }
@@ -142,7 +142,7 @@ struct CredentialSearch {
 
     private subscript(_ variable: String) -> String? { environment[variable].flatMap { $0.isEmpty ? nil : $0 } }
 
-    /// The keys themselves; `nil` where there are none.
+    /// The keys themselves; `nil` if there are none.
     ///
     /// - Throws: which one is missing.
     func environmentKeys() throws(AWSFailure) -> CredentialOrigin? {
@@ -210,6 +210,7 @@ struct CredentialSearch {
 
     private func failure(_ message: String) -> AWSFailure { AWSFailure(message, isOurs: true) }
 
-    /// What profiles for people have (AWS CLI User Guide, "IAM Identity Center authentication", "Login for AWS local development").
+    /// Settings that mark interactive sign-in profiles (AWS CLI User Guide, "IAM Identity Center authentication",
+    /// "Login for AWS local development").
     private static let signsOfSignIn = ["sso_session", "sso_start_url", "login_session"]
 }

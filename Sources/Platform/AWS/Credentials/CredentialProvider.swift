@@ -5,8 +5,8 @@ import HTTP
 import Ports
 import Synchronization
 
-/// Provides credentials. Keys are read again all the time, so that new ones need no restart. Those that expire are renewed in time, by one
-/// request at a time: the others use the old ones, or wait where there are none.
+/// Provides credentials. Static keys are reread regularly, so that rotating them needs no restart. Temporary ones are
+/// renewed before they expire, by one request at a time: other callers use the old ones, or wait if there are none.
 final class CredentialProvider: Sendable {
     private let source: AWSCredentialSource
     private let region: String
@@ -16,8 +16,8 @@ final class CredentialProvider: Sendable {
 
     /// - Parameters:
     ///   - source: where to look.
-    ///   - region: of the service that is asked.
-    ///   - web: asks those who lend credentials.
+    ///   - region: of the target service.
+    ///   - web: fetches temporary credentials.
     ///   - environment: of this program.
     init(
         _ source: AWSCredentialSource,
@@ -31,7 +31,7 @@ final class CredentialProvider: Sendable {
         self.environment = environment
     }
 
-    /// The one provider of this program for a source: what is lent to one client serves the others too.
+    /// The one provider of this program for a source: all its clients share the temporary credentials.
     static func shared(_ source: AWSCredentialSource, in region: String) -> CredentialProvider {
         providers.withLock { providers in
             let key = Key(source: source, region: region)
@@ -46,7 +46,7 @@ final class CredentialProvider: Sendable {
         var region: String
     }
 
-    /// As many as configuration and plans name.
+    /// Bounded by the sources that the configuration and plans name.
     private static let providers = Mutex<[Key: CredentialProvider]>([:])
 
     /// - Throws: why there are none, and what to correct.
@@ -63,7 +63,7 @@ final class CredentialProvider: Sendable {
         }
     }
 
-    /// Forgets refused credentials: there may be others by now.
+    /// Discards rejected credentials: newer ones may be available.
     func giveBack() { state.withLock { ($0.found, $0.lent) = (nil, nil) } }
 
     /// Files are read once a second at most, because a step may send thousands of requests in that time.
@@ -82,9 +82,9 @@ final class CredentialProvider: Sendable {
         var found: (origin: CredentialOrigin, time: Timestamp)?
         var origin: CredentialOrigin?
         var lent: TemporaryCredentials?
-        /// From when on new ones are asked for.
+        /// When to start renewing.
         var renewal = Timestamp(milliseconds: 0)
-        /// Those who wait for the request that renews; `nil` while there is none. They learn why it failed, or look again.
+        /// The tasks waiting for the renewal in flight; `nil` if there is none. Each gets its failure, or checks again.
         var waiting: [OneShot<AWSFailure?>]?
 
         enum Next {
@@ -132,7 +132,7 @@ final class CredentialProvider: Sendable {
             for one in waiting { one.fulfil(nil) }
             return held
         case (.failure(let failure), nil):
-            // Who waits for a request that was stopped tries it next.
+            // If the request was cancelled, a waiter retries it.
             for one in waiting { one.fulfil(wasStopped ? nil : failure) }
             throw failure
         }

@@ -8,14 +8,14 @@ struct InstanceRole: Sendable {
     let service: String
     let web: WebClient
 
-    /// - Throws: where the host is not such an instance, or has no role.
+    /// - Throws: if the host is not such an instance, or has no role.
     func lend() async throws(AWSFailure) -> TemporaryCredentials {
         do throws(AWSFailure) { return try await credentials() } catch {
             throw Self.failure(error.message, isPassing: error.isPassing)
         }
     }
 
-    /// Why there are no credentials at all, since this is where they are looked for last.
+    /// Why there are no credentials at all, since this is the last source that is tried.
     static func failure(_ reason: String, isPassing: Bool = false) -> AWSFailure {
         let remedy =
             "name a credentials_file, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the instance a role"
@@ -56,7 +56,7 @@ struct ContainerService: Equatable, Sendable {
     enum Authorization: Equatable, Sendable {
         case none
         case text(Secret)
-        /// It is read again for each question.
+        /// It is read again for each request.
         case file(String)
     }
 
@@ -94,7 +94,7 @@ struct ContainerService: Equatable, Sendable {
 extension WebClient {
     fileprivate static let longestLoan = 65_536
 
-    /// The body of an answer with status 200.
+    /// The body of a response with status 200.
     fileprivate func borrow(
         _ question: Question,
         for what: String,

@@ -5,7 +5,7 @@ import Host
 
 /// The profiles in the files of the AWS command line (AWS CLI User Guide, "Configuration and credential file settings").
 struct SharedProfiles: Equatable, Sendable {
-    /// Where they were looked for, for people.
+    /// The files that were searched, for error messages.
     let files: [String]
     private var profiles: [String: Profile] = [:]
 
@@ -14,13 +14,13 @@ struct SharedProfiles: Equatable, Sendable {
         let place: String
         fileprivate var settings: [String: String] = [:]
 
-        /// A setting by its name in small letters; `nil` where it is missing or empty.
+        /// A setting by its name in lower case; `nil` if it is missing or empty.
         subscript(_ name: String) -> String? { settings[name].flatMap { $0.isEmpty ? nil : $0 } }
     }
 
     subscript(_ name: String) -> Profile? { profiles[name] }
 
-    /// - Parameter texts: the files with their paths; `nil` for one that is missing. What stands in the first counts first.
+    /// - Parameter texts: the files with their paths; `nil` for one that is missing. Earlier files take precedence.
     init(_ texts: [(path: String, text: String?)]) {
         files = texts.map(\.path)
         for case (let path, let text?) in texts {
@@ -33,7 +33,7 @@ struct SharedProfiles: Equatable, Sendable {
     /// Reads files; it blocks.
     ///
     /// - Parameters:
-    ///   - paths: the files. What stands in the first counts first.
+    ///   - paths: the files. Earlier files take precedence.
     ///   - optional: those of them that may be missing.
     /// - Returns: their profiles.
     /// - Throws: why one cannot be read.
@@ -87,7 +87,7 @@ extension Substring {
 /// A program that prints credentials (AWS CLI User Guide, "Sourcing credentials with an external process").
 struct CredentialCommand {
     let line: String
-    /// Where the line stands.
+    /// The file and line of the setting.
     let place: String
 
     /// Runs it without a shell; it blocks.

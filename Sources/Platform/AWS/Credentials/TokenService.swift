@@ -3,15 +3,15 @@ import Domain
 import HTTP
 import Ports
 
-/// The service that lends the credentials of roles (AWS Security Token Service API Reference, 2011-06-15).
+/// The service that issues the credentials of roles (AWS Security Token Service API Reference, 2011-06-15).
 struct TokenService: Hashable, Sendable {
     let origin: String
     let region: String
 
     /// - Parameters:
-    ///   - region: whose service is asked.
+    ///   - region: whose endpoint is used.
     ///   - endpoint: another URL for it.
-    ///   - isLegacy: regions of the first years use the service in `us-east-1`, which fails with that region.
+    ///   - isLegacy: the oldest regions use the service in `us-east-1`, which fails with that region.
     init(in region: String, endpoint: String? = nil, isLegacy: Bool = false) {
         let isGlobal = isLegacy && endpoint == nil && Self.firstRegions.contains(region)
         self.region = isGlobal ? "us-east-1" : region
@@ -26,7 +26,7 @@ struct TokenService: Hashable, Sendable {
         "us-west-1", "us-west-2",
     ]
 
-    /// Lends the credentials of a role to the holder of others.
+    /// Assumes a role, using other credentials.
     func lend(
         _ role: AssumedRole,
         to holder: AWSCredentials,
@@ -44,7 +44,7 @@ struct TokenService: Hashable, Sendable {
         return try await send(signed, role, over: web)
     }
 
-    /// Lends the credentials of a role to the holder of a token.
+    /// Assumes a role, using a web identity token.
     func lend(_ role: AssumedRole, for token: String, over web: WebClient) async throws(AWSFailure)
         -> TemporaryCredentials
     {

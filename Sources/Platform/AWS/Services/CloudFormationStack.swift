@@ -14,26 +14,26 @@ package struct CloudFormationStack: Hashable, Sendable {
 
     package var readingState: AWSRequest { request("DescribeStacks") }
 
-    /// Asks for the template as it was given.
+    /// Requests the template as it was given.
     package var readingTemplate: AWSRequest { request("GetTemplate") }
 
-    /// The answer to ``readingState``: such as `UPDATE_COMPLETE`.
+    /// The response to ``readingState``: such as `UPDATE_COMPLETE`.
     ///
-    /// - Throws: where it does not tell.
+    /// - Throws: if it has no state.
     package func state(in answer: [UInt8]) throws(AWSFailure) -> String {
         guard let state = XMLNode(answer)?.first("StackStatus")?.content else { throw Self.foreignAnswer }
         return state
     }
 
-    /// The answer to ``readingTemplate``.
+    /// The response to ``readingTemplate``.
     ///
-    /// - Throws: where it has none.
+    /// - Throws: if it has none.
     package func template(in answer: [UInt8]) throws(AWSFailure) -> String {
         guard let template = XMLNode(answer)?.first("TemplateBody")?.content else { throw Self.foreignAnswer }
         return template
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
         if XMLNode(answer)?.first("Error")?["Message"]?.contains("does not exist") == true {
             return AWSFailure("there is no stack \(name): correct stack or region in agent.yaml")

@@ -28,7 +28,7 @@ package struct CloudFrontDistribution: Hashable, Sendable {
 
     package struct State: Hashable, Sendable {
         package var isEnabled: Bool
-        /// Every edge location has its present settings.
+        /// Every edge location has its current settings.
         package var isDeployed: Bool
         /// The names that it answers to besides its own.
         package var aliases: [String]
@@ -36,9 +36,9 @@ package struct CloudFrontDistribution: Hashable, Sendable {
         package var name: String
     }
 
-    /// Reads the answer to ``reading``.
+    /// Reads the response to ``reading``.
     ///
-    /// - Throws: where it is something else.
+    /// - Throws: if it is something else.
     package func state(in answer: [UInt8]) throws(AWSFailure) -> State {
         guard let node = XMLNode(answer)?.first("Distribution"), let settings = node.first("DistributionConfig") else {
             throw AWSFailure("the answer is not one of CloudFront", isOurs: true)
@@ -62,11 +62,11 @@ package struct CloudFrontDistribution: Hashable, Sendable {
         package var isCompleted: Bool
     }
 
-    /// Drops copies of these paths.
+    /// Invalidates cached copies of these paths.
     ///
     /// - Parameters:
     ///   - paths: such as `/img/*`.
-    ///   - reference: the same again makes no second invalidation.
+    ///   - reference: an idempotency key.
     /// - Returns: the request, to be signed.
     package func invalidating(_ paths: [String], reference: String) -> AWSRequest {
         let items = paths.map { "<Path>\(XMLNode.escape(Self.asInURL($0)))</Path>" }.joined()
@@ -92,9 +92,9 @@ package struct CloudFrontDistribution: Hashable, Sendable {
         AWSRequest(origin: origin, path: "\(place)/invalidation/\(id)")
     }
 
-    /// The invalidation that an answer is about.
+    /// The invalidation that a response is about.
     ///
-    /// - Throws: where the answer is something else.
+    /// - Throws: if the response is something else.
     package func invalidation(in answer: [UInt8]) throws(AWSFailure) -> Invalidation {
         guard let node = XMLNode(answer)?.first("Invalidation"), let id = node["Id"] else {
             throw AWSFailure("the answer is not one of CloudFront", isOurs: true)
@@ -102,7 +102,7 @@ package struct CloudFrontDistribution: Hashable, Sendable {
         return Invalidation(id: id, isCompleted: node["Status"]?.lowercased() == "completed")
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
         guard XMLNode(answer)?.first("Error")?["Code"] != "NoSuchDistribution" else {
             return AWSFailure("there is no distribution \(id): correct it in agent.yaml")

@@ -29,7 +29,7 @@ package struct CloudWatchAlarm: Hashable, Sendable {
         "https://monitoring.\(region).\(AWSRequest.domain(of: region))"
     }
 
-    /// Asks for its state.
+    /// Requests its state.
     package var reading: AWSRequest {
         AWSRequest(
             form: [
@@ -41,10 +41,10 @@ package struct CloudWatchAlarm: Hashable, Sendable {
         )
     }
 
-    /// Reads the answer to ``reading``.
+    /// Reads the response to ``reading``.
     ///
-    /// - Returns: its state, and why it has it, in the service's words.
-    /// - Throws: where there is no such alarm.
+    /// - Returns: its state, and the service's reason for it.
+    /// - Throws: if there is no such alarm.
     package func state(in answer: [UInt8]) throws(AWSFailure) -> (state: State, reason: String) {
         guard let result = XMLNode(answer)?.first("DescribeAlarmsResult") else {
             throw AWSFailure("the answer is not one of CloudWatch", isOurs: true)
@@ -58,7 +58,7 @@ package struct CloudWatchAlarm: Hashable, Sendable {
         return (state, alarm["StateReason"] ?? "")
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
         AWSFailure(xml: answer, status: status, needing: "cloudwatch:DescribeAlarms")
     }
@@ -89,7 +89,7 @@ package struct CloudWatchMetric: Hashable, Sendable {
         self.period = period
     }
 
-    /// Asks for the periods of this time.
+    /// Requests the periods of this time.
     ///
     /// - Parameters:
     ///   - time: both ends lie between two periods.
@@ -110,9 +110,9 @@ package struct CloudWatchMetric: Hashable, Sendable {
         return AWSRequest(form: form.map { AWSRequest.Pair($0, $1) }, to: origin)
     }
 
-    /// The value of the newest period that has one, and when that began; `nil` where none has.
+    /// The value of the newest period that has one, and when that began; `nil` if none has.
     ///
-    /// - Throws: where the answer is something else.
+    /// - Throws: if the response is something else.
     package func newest(in answer: [UInt8]) throws(AWSFailure) -> (at: Timestamp, value: Double)? {
         guard let result = XMLNode(answer)?.first("GetMetricStatisticsResult") else {
             throw AWSFailure("the answer is not one of CloudWatch", isOurs: true)
@@ -125,7 +125,7 @@ package struct CloudWatchMetric: Hashable, Sendable {
         return points.max { $0.at < $1.at }
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package static func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
         AWSFailure(xml: answer, status: status, needing: "cloudwatch:GetMetricStatistics")
     }
@@ -180,12 +180,12 @@ package struct LogSearch: Hashable, Sendable {
                 AWSRequest.Pair("content-type", "application/x-amz-json-1.1"),
                 AWSRequest.Pair("x-amz-target", "Logs_20140328.FilterLogEvents"),
             ],
-            // Texts can always be written.
+            // Encoding strings cannot fail.
             body: (try? JSONEncoder().encode(question)).map { Array($0) } ?? []
         )
     }
 
-    /// - Throws: where the answer is something else.
+    /// - Throws: if the response is something else.
     package func page(in answer: [UInt8]) throws(AWSFailure) -> Page {
         guard let page = try? JSONDecoder().decode(Page.self, from: Data(answer)) else {
             throw AWSFailure("the answer is not one of CloudWatch Logs", isOurs: true)
@@ -193,7 +193,7 @@ package struct LogSearch: Hashable, Sendable {
         return page
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
         let refusal = JSONRefusal(answer, status: status)
         guard refusal.code != "ResourceNotFoundException" else {

@@ -20,7 +20,7 @@ package struct LambdaFunction: Hashable, Sendable {
 
     package struct Settings: Hashable, Sendable, Decodable {
         package struct Environment: Hashable, Sendable, Codable {
-            /// `nil` where the service could not decrypt them.
+            /// `nil` if the service could not decrypt them.
             package var variables: [String: String]?
 
             private enum CodingKeys: String, CodingKey { case variables = "Variables" }
@@ -105,7 +105,7 @@ package struct LambdaFunction: Hashable, Sendable {
 
     package func reading(alias: String) -> AWSRequest { request(.get, "/aliases/\(alias)") }
 
-    /// Leads an alias elsewhere, unless it was changed since it was read.
+    /// Repoints an alias, unless it was changed since it was read.
     package func leading(alias: String, to change: Alias) -> AWSRequest { request(.put, "/aliases/\(alias)", change) }
 
     package func versions(from marker: String?) -> AWSRequest {
@@ -114,7 +114,7 @@ package struct LambdaFunction: Hashable, Sendable {
 
     // MARK: Answers
 
-    /// - Throws: where the answer is something else.
+    /// - Throws: if the response is something else.
     package static func read<Answer: Decodable>(_ answer: [UInt8]) throws(AWSFailure) -> Answer {
         guard let value = try? JSONDecoder().decode(Answer.self, from: Data(answer)) else {
             throw AWSFailure("the answer is not one of Lambda", isOurs: true)
@@ -122,7 +122,7 @@ package struct LambdaFunction: Hashable, Sendable {
         return value
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package func refusal(status: Int, _ answer: [UInt8], type: String?) -> AWSFailure {
         let refusal = JSONRefusal(answer, status: status, type: type)
         guard status != 404 else {
@@ -158,7 +158,7 @@ package struct LambdaFunction: Hashable, Sendable {
             path: "/2015-03-31/functions/\(name)\(path)",
             query: query,
             headers: body == nil ? [] : [AWSRequest.Pair("content-type", "application/json")],
-            // Texts can always be written.
+            // Encoding strings cannot fail.
             body: body.flatMap { try? JSONEncoder().encode($0) }.map { Array($0) } ?? []
         )
     }

@@ -32,7 +32,7 @@ package struct RDSBackup: Hashable, Sendable {
 }
 
 extension RDSInstance {
-    /// Where a restored instance is put, and how strong it is. What is not said is as with the model.
+    /// Where a restored instance is put, and its instance class. Unset values are taken from the model instance.
     package struct Place: Hashable, Sendable {
         package var instanceClass: String?
         package var subnetGroup: String?
@@ -51,18 +51,19 @@ extension RDSInstance {
         }
     }
 
-    /// Asks for the backups of all instances that its region has, also copies from other regions. Each answer has one page.
+    /// Requests the backups of all instances that its region has, also copies from other regions. Each answer has one
+    /// page.
     ///
-    /// - Parameter marker: where the page begins, as the one before has told; `nil` for the first.
+    /// - Parameter marker: where the page begins, from the previous page; `nil` for the first.
     /// - Returns: the request, to be signed.
     package func readingBackups(after marker: String?) -> AWSRequest {
         request("DescribeDBInstanceAutomatedBackups", [("MaxRecords", "100")] + (marker.map { [("Marker", $0)] } ?? []))
     }
 
-    /// Reads an answer to ``readingBackups(after:)``.
+    /// Reads a response to ``readingBackups(after:)``.
     ///
     /// - Returns: the backups, and where the next page begins; `nil` after the last one.
-    /// - Throws: where it does not tell them.
+    /// - Throws: if it has no list of backups.
     package func backups(in answer: [UInt8]) throws(AWSFailure) -> ([RDSBackup], next: String?) {
         guard let page = XMLNode(answer)?.first("DescribeDBInstanceAutomatedBackupsResult") else { throw .notOfRDS }
         let found = page.all("DBInstanceAutomatedBackups").flatMap { $0.all("DBInstanceAutomatedBackup") }
@@ -100,10 +101,10 @@ extension RDSInstance {
         return request("RestoreDBInstanceToPointInTime", parameters)
     }
 
-    /// Deletes it with its backups, and without a last one.
+    /// Deletes it with its backups, and without a final snapshot.
     package var deleting: AWSRequest { order("DeleteDBInstance", ("SkipFinalSnapshot", "true")) }
 
-    /// What decides who reaches an instance.
+    /// The settings that control network access to an instance.
     private static let reach: Set<Substring> = [
         "DBSubnetGroupName", "VpcSecurityGroupIds", "PubliclyAccessible", "EnableIAMDatabaseAuthentication",
     ]

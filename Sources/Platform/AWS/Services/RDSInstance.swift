@@ -18,18 +18,18 @@ package struct RDSInstance: Hashable, Sendable {
     /// Another instance of its region.
     package func neighbour(_ name: String) -> RDSInstance { RDSInstance(name, in: region, endpoint: origin) }
 
-    /// Asks for its state.
+    /// Requests its state.
     package var reading: AWSRequest { order("DescribeDBInstances") }
 
-    /// Asks for the states of all instances of its region, of which each answer has one page.
+    /// Requests the states of all instances of its region, of which each response has one page.
     ///
-    /// - Parameter marker: where the page begins, as the one before has told; `nil` for the first.
+    /// - Parameter marker: where the page begins, from the previous page; `nil` for the first.
     /// - Returns: the request, to be signed.
     package func readingAll(after marker: String?) -> AWSRequest {
         request("DescribeDBInstances", [("MaxRecords", "50")] + (marker.map { [("Marker", $0)] } ?? []))
     }
 
-    /// Makes a replica an instance of its own, which takes writes.
+    /// Promotes a replica to a standalone, writable instance.
     ///
     /// - Parameter days: how long its automatic backups are kept.
     /// - Returns: the request, to be signed.
@@ -37,23 +37,23 @@ package struct RDSInstance: Hashable, Sendable {
         order("PromoteReadReplica", ("BackupRetentionPeriod", "\(days)"))
     }
 
-    /// Gives it a standby in another zone of its region. It serves meanwhile.
+    /// Adds a standby in another availability zone, without interrupting service.
     package var makingMultiAZ: AWSRequest {
         order("ModifyDBInstance", ("MultiAZ", "true"), ("ApplyImmediately", "true"))
     }
 
-    /// Reads the answer to ``reading``.
+    /// Reads the response to ``reading``.
     ///
-    /// - Throws: where it does not tell the state.
+    /// - Throws: if it has no state.
     package func state(in answer: [UInt8]) throws(AWSFailure) -> State {
         guard let state = XMLNode(answer)?.first("DBInstance").flatMap(State.init) else { throw .notOfRDS }
         return state
     }
 
-    /// Reads an answer to ``readingAll(after:)``.
+    /// Reads a response to ``readingAll(after:)``.
     ///
     /// - Returns: the states, and where the next page begins; `nil` after the last one.
-    /// - Throws: where it does not tell them.
+    /// - Throws: if it has no list of instances.
     package func states(in answer: [UInt8]) throws(AWSFailure) -> ([State], next: String?) {
         guard let page = XMLNode(answer)?.first("DescribeDBInstancesResult") else { throw .notOfRDS }
         let next = page["Marker"]
@@ -61,7 +61,7 @@ package struct RDSInstance: Hashable, Sendable {
         return (states, next?.isEmpty == true ? nil : next)
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
         let error = XMLNode(answer)?.first("Error")
         switch error?["Code"] {
@@ -85,7 +85,7 @@ package struct RDSInstance: Hashable, Sendable {
         AWSRequest(form: pairs(action, parameters), to: origin)
     }
 
-    /// The same as a URL's query, which can be signed for others.
+    /// The same as a URL's query, which can be presigned.
     func query(_ action: String, _ parameters: [(String, String)]) -> AWSRequest {
         AWSRequest(origin: origin, path: "/", query: pairs(action, parameters))
     }
@@ -94,7 +94,7 @@ package struct RDSInstance: Hashable, Sendable {
         ([("Action", action), ("Version", "2014-10-31")] + parameters).map { AWSRequest.Pair($0, $1) }
     }
 
-    /// What RDS tells about an instance.
+    /// An instance as RDS describes it.
     package struct State: Hashable, Sendable {
         package let name: String
         /// Its name for other regions.
@@ -109,7 +109,7 @@ package struct RDSInstance: Hashable, Sendable {
         package let address: String?
         package let port: Int?
         package let isMultiAZ: Bool
-        /// How many days its automatic backups are kept; 0 where there are none.
+        /// How many days its automatic backups are kept; 0 if there are none.
         package let backupDays: Int
         package let tags: [String: String]
         package let parameterGroup: String?
@@ -117,9 +117,9 @@ package struct RDSInstance: Hashable, Sendable {
         package let awaitsRestart: Bool
         /// Whether it will soon have another name.
         package let isBeingRenamed: Bool
-        /// The key that encrypts it, of its own region; `nil` where it is not encrypted.
+        /// The key that encrypts it, of its own region; `nil` if it is not encrypted.
         package let key: String?
-        /// Up to how many GiB its storage grows by itself; `nil` where it does not.
+        /// Up to how many GiB its storage grows by itself; `nil` if it does not.
         let mostStorage: String?
         /// The settings that another instance in its place needs too.
         let settings: [AWSRequest.Pair]
@@ -131,10 +131,10 @@ extension AWSFailure {
 }
 
 extension RDSInstance.State {
-    // RDS gets new states every year, most of them for work beside which an instance serves. So these name the states that are known
-    // to be bad (User Guide, "Viewing DB instance status").
+    // RDS adds states every year, mostly for operations during which an instance keeps serving. So these name the
+    // states that are known to be bad (User Guide, "Viewing DB instance status").
 
-    /// Whether it will not serve before people have done something.
+    /// Whether it needs operator intervention to serve again.
     package var hasFailed: Bool {
         ["failed", "restore-error", "insufficient-capacity"].contains(status)
             || ["incompatible-", "inaccessible-encryption-credentials"].contains(where: status.hasPrefix)
@@ -154,7 +154,7 @@ extension RDSInstance.State {
             )
     }
 
-    /// How instances of a region call it: those of others by its ARN.
+    /// How instances in a region refer to it: by its ARN from other regions.
     package func reference(in region: String) -> String {
         arn.split(separator: ":").dropFirst(3).first.map { $0 == region } == true ? name : arn
     }
@@ -199,7 +199,8 @@ extension RDSInstance.State {
         for (index, log) in found.all("EnabledCloudwatchLogsExports").flatMap({ $0.texts("member") }).enumerated() {
             add("EnableCloudwatchLogsExports.member.\(index + 1)", log)
         }
-        // RDS tells the speed of every volume, and takes it only where it can be chosen (User Guide, "gp3 storage").
+        // RDS reports the performance of every volume, but accepts it only where it is configurable (User Guide, "gp3
+        // storage").
         let type = found["StorageType"] ?? ""
         let isLargeGP3 = type == "gp3" && (found["AllocatedStorage"].flatMap { Int($0) } ?? 0) >= 400
         if isLargeGP3 || type.hasPrefix("io") { add("Iops", found["Iops"]) }
@@ -207,7 +208,7 @@ extension RDSInstance.State {
         return settings
     }
 
-    /// Those with the same name in answers and requests.
+    /// Those with the same name in responses and requests.
     private static let same = [
         "DBInstanceClass", "StorageType", "MultiAZ", "PubliclyAccessible", "AutoMinorVersionUpgrade",
         "CopyTagsToSnapshot", "DeletionProtection", "NetworkType",
@@ -225,7 +226,7 @@ extension RDSInstance {
         request("AddTagsToResource", [("ResourceName", state.arn)] + Self.list(tags))
     }
 
-    /// Gives it another name, and so another address. It restarts.
+    /// Renames it, which changes its address. It restarts.
     package func renaming(to name: String) -> AWSRequest {
         order("ModifyDBInstance", ("NewDBInstanceIdentifier", name), ("ApplyImmediately", "true"))
     }
@@ -240,7 +241,7 @@ extension RDSInstance {
 
     package var restarting: AWSRequest { order("RebootDBInstance") }
 
-    /// Makes it as a read replica.
+    /// Creates it as a read replica.
     ///
     /// - Parameters:
     ///   - source: the instance that takes writes.
@@ -261,13 +262,14 @@ extension RDSInstance {
         return request("CreateDBInstanceReadReplica", parameters + Self.list(tags))
     }
 
-    /// What is asked of the region of an encrypted source when its replica is made in another one. RDS sends it there itself.
+    /// The request to the region of an encrypted source when its replica is made in another one. RDS sends it there
+    /// itself.
     ///
     /// - Parameters:
     ///   - replica: the replica.
     ///   - source: this instance.
     ///   - old: the instance whose key the replica gets.
-    /// - Returns: the request, to be signed for others; `nil` where none is needed.
+    /// - Returns: the request, to be presigned; `nil` if none is needed.
     package func permitting(replica: RDSInstance, of source: State, like old: State) -> AWSRequest? {
         guard region != replica.region, source.key != nil, let key = old.key else { return nil }
         return query(

@@ -1,7 +1,7 @@
 import Domain
 
-/// Whether an application is active in a region, as CloudWatch of that region knows it: a metric that agents publish, and an alarm that is
-/// on while they say no. A health check of Route 53 follows the alarm.
+/// Whether an application is active in a region, as CloudWatch of that region knows it: a metric that agents publish,
+/// and an alarm that is in the ALARM state while they report inactive. A health check of Route 53 follows the alarm.
 package struct RegionActivity: Hashable, Sendable {
     package let alarm: CloudWatchAlarm
     private let application: ApplicationID
@@ -22,7 +22,8 @@ package struct RegionActivity: Hashable, Sendable {
         return request("PutMetricData", datum.map { ("MetricData.member.1.\($0)", $1) })
     }
 
-    /// Makes the alarm, or puts it right. One agent that says yes is enough. Route 53 follows no period shorter than a minute.
+    /// Creates or repairs the alarm. One agent that reports active is enough. Route 53 supports no period shorter than
+    /// a minute.
     package var makingAlarm: AWSRequest {
         let settings = [
             ("AlarmName", alarm.name), ("Statistic", "Maximum"), ("Period", "60"), ("EvaluationPeriods", "1"),
@@ -32,7 +33,7 @@ package struct RegionActivity: Hashable, Sendable {
         return request("PutMetricAlarm", settings + metric)
     }
 
-    /// Reads a refusal.
+    /// Parses an error response.
     package func refusal(status: Int, _ answer: [UInt8]) -> AWSFailure {
         AWSFailure(xml: answer, status: status, needing: "the rights that holdfast plan iam prints")
     }
@@ -66,7 +67,7 @@ package struct AlarmHealthCheck: Hashable, Sendable {
         (self.alarm, region, self.silence) = (alarm.name, alarm.region, silence)
     }
 
-    /// `nil` for other kinds, and for one that people have inverted or switched off.
+    /// `nil` for other kinds, and for one that was inverted or disabled.
     fileprivate init?(_ settings: XMLNode) {
         guard let identifier = settings.first("AlarmIdentifier"), let alarm = identifier["Name"],
             let region = identifier["Region"],
@@ -84,7 +85,7 @@ extension Route53 {
 
     /// - Parameters:
     ///   - check: what it is to follow.
-    ///   - reference: the same again makes no second one.
+    ///   - reference: an idempotency key.
     /// - Returns: the request, to be signed.
     package func creating(_ check: AlarmHealthCheck, reference: String) -> AWSRequest {
         let alarm = "<Region>\(XMLNode.escape(check.region))</Region><Name>\(XMLNode.escape(check.alarm))</Name>"
@@ -107,7 +108,8 @@ extension Route53 {
         return verdicts == ["Success"] ? true : verdicts == ["Failure"] ? false : nil
     }
 
-    /// Those of either answer that follow an alarm, by their ids, and where the next page begins; `nil` for anything else.
+    /// Those of either response that follow an alarm, by their ids, and where the next page begins; `nil` for anything
+    /// else.
     package static func healthChecks(in answer: [UInt8]) -> (found: [String: AlarmHealthCheck], next: String?)? {
         guard let answer = XMLNode(answer) else { return nil }
         var found: [String: AlarmHealthCheck] = [:]

@@ -22,7 +22,7 @@ package struct Route53: Hashable, Sendable {
         (prefix: "eusc-", region: "eusc-de-east-1", host: "route53.amazonaws.eu"),
     ]
 
-    /// What a user needs to be allowed.
+    /// The required IAM permissions.
     package static let rights =
         "route53:ListHostedZonesByName, GetHostedZone, ListResourceRecordSets, ChangeResourceRecordSets and GetChange"
 
@@ -49,7 +49,7 @@ package struct Route53: Hashable, Sendable {
 
     package func zone(_ id: String) -> AWSRequest { request("/hostedzone/\(id)") }
 
-    /// The zones of either answer; `nil` for anything else.
+    /// The zones of either response; `nil` for anything else.
     package static func zones(in answer: [UInt8]) -> [Zone]? {
         guard let answer = XMLNode(answer) else { return nil }
         let nodes = answer.all("HostedZone") + answer.all("HostedZones").flatMap { $0.all("HostedZone") }
@@ -66,8 +66,8 @@ package struct Route53: Hashable, Sendable {
         return request("/hostedzone/\(zone)/rrset", given + [("maxitems", "100")])
     }
 
-    /// Deletes and creates record sets, all or none. A set that is not exactly as it is to be deleted refuses it, and so does one
-    /// that is there already.
+    /// Deletes and creates record sets atomically. The batch is rejected if a set to delete does not match exactly, or
+    /// a set to create already exists.
     package func change(in zone: String, deleting old: [RecordSet], creating new: [RecordSet]) -> AWSRequest {
         let changes =
             old.map { "<Change><Action>DELETE</Action>\($0.xml)</Change>" }
@@ -86,7 +86,7 @@ package struct Route53: Hashable, Sendable {
 
     package func change(_ id: String) -> AWSRequest { request("/change/\(id)") }
 
-    /// The change that an answer is about; `nil` for anything else.
+    /// The change that a response is about; `nil` for anything else.
     package static func change(in answer: [UInt8]) -> Change? {
         guard let info = XMLNode(answer)?.all("ChangeInfo").first, let id = info["Id"]?.split(separator: "/").last
         else {
@@ -179,7 +179,7 @@ package struct RecordSet: Hashable, Sendable {
         guard let name = node["Name"], let type = node["Type"] else { return nil }
         self.name = name
         self.type = type
-        // One of the type CNAME leads to another CNAME of the zone.
+        // One of the type CNAME points to another CNAME of the zone.
         alias = type == "CNAME" ? nil : node.all("AliasTarget").first.flatMap { Alias($0) }
         ttl = alias == nil ? node["TTL"].flatMap { Int64($0) } : nil
         values = node.all("ResourceRecords").flatMap { $0.all("ResourceRecord") }.compactMap { $0["Value"] }
@@ -237,11 +237,11 @@ package struct RecordSetPage: Hashable, Sendable {
 /// Why Route 53 refused a request.
 package struct Route53Refusal: Error, Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
-        /// Something in a change batch does not hold, or is not allowed. Nothing was changed.
+        /// The change batch is invalid or conflicts with the zone. Nothing was changed.
         case batch
         /// Too many requests. Nothing was changed, and the same may succeed a moment later.
         case busy
-        /// The service failed on the way.
+        /// An internal failure of the service.
         case broken
         /// The credentials, or this host's clock.
         case credentials
@@ -249,7 +249,7 @@ package struct Route53Refusal: Error, Hashable, Sendable {
     }
 
     package let kind: Kind
-    /// For people.
+    /// The details, for error messages.
     package let failure: AWSFailure
 
     package init(status: Int, _ answer: [UInt8]) {

@@ -65,13 +65,13 @@ package struct S3Bucket: Hashable, Sendable {
 
     // MARK: Versions
 
-    /// Asks whether the bucket keeps earlier versions of its objects.
+    /// Queries whether the bucket keeps earlier versions of its objects.
     package var readingVersioning: AWSRequest { request(isInPath ? "/\(name)" : "/", [("versioning", "")]) }
 
-    /// Asks for the rules by which objects are copied to another bucket.
+    /// Requests the rules by which objects are copied to another bucket.
     package var readingReplication: AWSRequest { request(isInPath ? "/\(name)" : "/", [("replication", "")]) }
 
-    /// Whether a rule is in force, from the answer to ``readingReplication``.
+    /// Whether a rule is in force, from the response to ``readingReplication``.
     package static func isReplicated(_ answer: [UInt8]) -> Bool {
         XMLNode(answer)?.all("Rule").contains { $0["Status"] == "Enabled" } ?? false
     }
@@ -91,7 +91,7 @@ package struct S3Bucket: Hashable, Sendable {
         return copy
     }
 
-    /// Asks for the headers of a version; the length is that of its first part.
+    /// Requests the headers of a version; the length is that of its first part.
     package func describing(_ version: S3VersionPage.Version) -> AWSRequest {
         request(objectPath(version.key), [("versionId", version.id), ("partNumber", "1")], method: .head)
     }
@@ -100,13 +100,13 @@ package struct S3Bucket: Hashable, Sendable {
         request(objectPath(version.key), [("versionId", version.id), ("tagging", "")])
     }
 
-    /// Asks who may read a version, apart from the bucket's policy.
+    /// Queries who may read a version, apart from the bucket's policy.
     package func readingACL(of version: S3VersionPage.Version) -> AWSRequest {
         request(objectPath(version.key), [("versionId", version.id), ("acl", "")])
     }
 
-    /// The headers that give a copy the same ACL, from the answer to ``readingACL(of:)``. There are none for an object that only its owner
-    /// has: a bucket without ACLs would refuse them.
+    /// The headers that give a copy the same ACL, from the response to ``readingACL(of:)``. There are none for an
+    /// object that only its owner has: a bucket without ACLs would reject them.
     package static func grants(in answer: [UInt8]) -> [AWSRequest.Pair] {
         guard let policy = XMLNode(answer) else { return [] }
         var grantees: [String: [String]] = [:]
@@ -122,7 +122,8 @@ package struct S3Bucket: Hashable, Sendable {
         }
     }
 
-    /// What no copy takes over by itself, from the answer to ``describing(_:)``: a key of its own, and a redirect.
+    /// The headers that a copy does not inherit, from the response to ``describing(_:)``: its own encryption key, and a
+    /// redirect.
     package static func ownHeaders(in description: WebAnswer) -> [AWSRequest.Pair] {
         let (encryption, key) = ("x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id")
         let names = ["x-amz-website-redirect-location"] + (description.header(key) == nil ? [] : [encryption, key])
@@ -135,7 +136,7 @@ package struct S3Bucket: Hashable, Sendable {
         return AWSRequest.Pair("x-amz-copy-source", "\(key)?versionId=\(PercentEncoding.encode(version.id))")
     }
 
-    /// Removes one version for ever; where it only says that the object is deleted, the object is back.
+    /// Permanently deletes one version; deleting a delete marker restores the object.
     package func deleting(_ version: S3VersionPage.Version) -> AWSRequest {
         request(objectPath(version.key), [("versionId", version.id)], method: .delete)
     }
@@ -160,13 +161,13 @@ package struct S3Bucket: Hashable, Sendable {
 }
 
 extension AWSFailure {
-    /// Reads the refusal of a bucket (Amazon S3 API Reference, "Error responses").
+    /// Parses the error response of a bucket (Amazon S3 API Reference, "Error responses").
     ///
     /// - Parameters:
-    ///   - status: of the answer.
+    ///   - status: of the response.
     ///   - answer: its body.
-    ///   - region: what the answer says in `x-amz-bucket-region`.
-    ///   - bucket: which was asked.
+    ///   - region: what the response says in `x-amz-bucket-region`.
+    ///   - bucket: the bucket that was addressed.
     ///   - rights: those that the request needs.
     package init(
         status: Int,
@@ -176,7 +177,7 @@ extension AWSFailure {
         needing rights: String = "s3:ListBucket and s3:GetObject"
     ) {
         let error = XMLNode(answer)
-        // The answer to HEAD has no body.
+        // The response to HEAD has no body.
         let code = error?["Code"] ?? (status == 403 && answer.isEmpty ? "AccessDenied" : "status \(status)")
         if let region = region ?? error?["Region"], region != bucket.region, status != 404 {
             self.init("the bucket is in another region: write region: \(region.prefix(40))", isOurs: true)

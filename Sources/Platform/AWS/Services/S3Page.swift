@@ -65,7 +65,7 @@ package struct S3VersionPage: Hashable, Sendable {
         /// Equal for equal contents that were uploaded in the same way.
         package var tag: String
         package var storageClass: String
-        /// It has no content, and says that the object was deleted.
+        /// Whether it is a delete marker.
         package var isDeletion: Bool
         /// It was uploaded in parts, as everything of more than 5 GB.
         package var hasParts: Bool { tag.contains("-") }
@@ -112,7 +112,8 @@ package struct S3VersionPage: Hashable, Sendable {
         let decode = S3Page.decoding(of: list)
         let nodes = list.children.filter { $0.name == "Version" || $0.name == Version.deletion }
         let found = nodes.compactMap { Version($0, decode) }
-        // Some stores list the deletions of a page after its versions. Where the order is right it tells more than the whole seconds.
+        // Some stores list the deletions of a page after its versions. A correct order is more precise than the
+        // one-second timestamps.
         let isSorted = zip(found, found.dropFirst()).allSatisfy { !$1.comesBefore($0) }
         versions = isSorted ? found : found.sorted { $0.comesBefore($1) }
         let (key, version) = (list["NextKeyMarker"].flatMap(decode), list["NextVersionIdMarker"])
@@ -122,12 +123,12 @@ package struct S3VersionPage: Hashable, Sendable {
         guard versions.count == nodes.count, next != nil || !isCut else { return nil }
     }
 
-    /// Whether an answer with status 200 is a refusal all the same: a copy has begun to answer before it was done.
+    /// Whether a response with status 200 is an error anyway: a copy starts responding before it is done.
     package static func isError(_ answer: [UInt8]) -> Bool { XMLNode(answer)?.name == "Error" }
 
-    /// Whether a bucket keeps earlier versions, or has done so, from the answer to ``S3Bucket/readingVersioning``.
+    /// Whether a bucket keeps earlier versions, or has done so, from the response to ``S3Bucket/readingVersioning``.
     package static func areKept(_ answer: [UInt8]) -> Bool { XMLNode(answer)?["Status"] != nil }
 
-    /// Whether it keeps those of new objects, from the same answer. Its versioning may be suspended.
+    /// Whether it keeps those of new objects, from the same response. Its versioning may be suspended.
     package static func areStillKept(_ answer: [UInt8]) -> Bool { XMLNode(answer)?["Status"] == "Enabled" }
 }

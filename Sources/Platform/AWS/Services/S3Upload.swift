@@ -22,7 +22,7 @@ package struct S3Upload: Hashable, Sendable {
         return request
     }
 
-    /// Reads the answer to that; `nil` for anything else.
+    /// Reads the response to that; `nil` for anything else.
     package init?(of key: String, in bucket: S3Bucket, _ answer: [UInt8]) {
         guard let id = XMLNode(answer)?["UploadId"] else { return nil }
         self.key = key
@@ -38,7 +38,7 @@ package struct S3Upload: Hashable, Sendable {
     /// - Returns: the request, whose answer has the part's tag in the header `ETag`.
     package func sending(_ bytes: [UInt8], as part: Int) -> AWSRequest {
         var request = bucket.request(bucket.objectPath(key), place(of: part), method: .put, body: bytes)
-        // A bucket with Object Lock takes nothing without it.
+        // A bucket with Object Lock requires this checksum.
         if let sum = MD5.digest(of: bytes) {
             request.headers.append(AWSRequest.Pair("content-md5", Base64.encode(sum)))
         }
@@ -88,9 +88,9 @@ package struct S3Upload: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - version: what is copied.
-    ///   - description: the answer to ``S3Bucket/describing(_:)``.
-    ///   - tags: the answer to ``S3Bucket/readingTags(of:)``.
-    /// - Returns: the headers for ``beginning(_:in:_:)``; `nil` where the tags cannot be read.
+    ///   - description: the response to ``S3Bucket/describing(_:)``.
+    ///   - tags: the response to ``S3Bucket/readingTags(of:)``.
+    /// - Returns: the headers for ``beginning(_:in:_:)``; `nil` if the tags cannot be read.
     package static func headers(
         of version: S3VersionPage.Version,
         _ description: WebAnswer,

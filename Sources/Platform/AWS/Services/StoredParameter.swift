@@ -39,7 +39,7 @@ package struct StoredParameter: Hashable, Sendable {
 
     /// Reads with which key a value is encrypted.
     ///
-    /// - Parameter token: where the search goes on, as the answer before has told; `nil` at first.
+    /// - Parameter token: the pagination token from the previous response; `nil` at first.
     /// - Returns: the request, to be signed.
     package func readingKey(after token: String?) -> AWSRequest {
         request("DescribeParameters", Question(filters: [Question.Filter(values: [name])], token: token))
@@ -50,9 +50,9 @@ package struct StoredParameter: Hashable, Sendable {
         request("PutParameter", Question(name: name, value: value, overwrite: true, key: key))
     }
 
-    /// The answer to ``reading``.
+    /// The response to ``reading``.
     ///
-    /// - Throws: where there is no value.
+    /// - Throws: if there is no value.
     package static func content(in answer: [UInt8]) throws(AWSFailure) -> Content {
         guard let parameter = (try? JSONDecoder().decode(Answer.self, from: Data(answer)))?.parameter else {
             throw AWSFailure("the answer is not a parameter")
@@ -60,13 +60,13 @@ package struct StoredParameter: Hashable, Sendable {
         return parameter
     }
 
-    /// What an answer to ``readingKey(after:)`` holds. The service searches a page at a time, so many may be empty.
+    /// What a response to ``readingKey(after:)`` holds. The service searches a page at a time, so many may be empty.
     package enum KeySearch: Hashable, Sendable {
         case found(String)
         case goesOn(token: String)
     }
 
-    /// - Throws: where the search has ended without a key.
+    /// - Throws: if the search has ended without a key.
     package static func key(in answer: [UInt8]) throws(AWSFailure) -> KeySearch {
         let page = try? JSONDecoder().decode(Keys.self, from: Data(answer))
         if let key = page?.parameters.first?.key { return .found(key) }
@@ -85,7 +85,7 @@ package struct StoredParameter: Hashable, Sendable {
                 AWSRequest.Pair("content-type", "application/x-amz-json-1.1"),
                 AWSRequest.Pair("x-amz-target", "AmazonSSM.\(action)"),
             ],
-            // Texts can always be written.
+            // Encoding strings cannot fail.
             body: (try? JSONEncoder().encode(question)).map { Array($0) } ?? []
         )
     }
@@ -146,12 +146,12 @@ package struct StoredParameter: Hashable, Sendable {
 }
 
 extension AWSFailure {
-    /// Reads a refusal of the Parameter Store.
+    /// Parses an error response of the Parameter Store.
     ///
     /// - Parameters:
-    ///   - status: of the answer.
+    ///   - status: of the response.
     ///   - answer: its body.
-    ///   - parameter: which was asked for.
+    ///   - parameter: the one that was requested.
     package init(status: Int, _ answer: [UInt8], about parameter: StoredParameter) {
         let refusal = JSONRefusal(answer, status: status)
         guard refusal.code != "ParameterNotFound" else {

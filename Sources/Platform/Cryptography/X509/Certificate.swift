@@ -7,7 +7,7 @@ package struct Certificate: Hashable, Sendable {
     package let serial: CertificateSerial
     /// The subject as RFC 2253 writes it, for example `CN=agent a1`.
     package let subject: String
-    /// The subject of the authority that issued it.
+    /// The subject of the CA that issued it.
     package let issuer: String
     package let names: AlternativeNames
     package let validity: Validity
@@ -65,7 +65,7 @@ package struct Certificate: Hashable, Sendable {
     }
 }
 
-/// The number by which an authority knows one of its certificates, and by which it revokes it.
+/// The number by which a CA knows one of its certificates, and by which it revokes it.
 package struct CertificateSerial: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The number, big end first, without leading zeros.
     let bytes: [UInt8]
@@ -142,7 +142,7 @@ extension Timestamp {
         self.init(seconds: Int64(timegm(&fields)))
     }
 
-    /// Lends the time to libcrypto, which copies it; `false` when it cannot be written.
+    /// Passes the time to libcrypto, which copies it; `false` when it cannot be written.
     func withASN1(_ body: (UnsafeMutablePointer<ASN1_TIME>) -> Int32) -> Bool {
         guard let time = ASN1_TIME_set(nil, seconds) else { return false }
         defer { ASN1_STRING_free(time) }

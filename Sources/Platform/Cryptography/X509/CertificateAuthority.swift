@@ -5,15 +5,15 @@ import Domain
 ///
 /// What it holds inside libcrypto never changes after `init`, so it may pass between threads.
 package final class CertificateAuthority: @unchecked Sendable {
-    /// What the authority's own certificate says.
+    /// What the CA's own certificate says.
     package let certificate: Certificate
     private let pointer: OpaquePointer
     private let signingKey: PrivateKey
 
-    /// Opens an authority.
+    /// Opens a CA.
     ///
-    /// - Throws: ``CryptographyError`` when a text is damaged, the certificate is not an authority's, or the key is not
-    ///   its key.
+    /// - Throws: ``CryptographyError`` when a text is damaged, the certificate is not a CA's, or the key is not its
+    ///   key.
     package init(certificatePEM: String, keyPEM: Secret) throws(CryptographyError) {
         let certificate = try Certificate(pem: certificatePEM)
         guard certificate.isAuthority else {
@@ -48,7 +48,7 @@ package final class CertificateAuthority: @unchecked Sendable {
 
     /// Issues a certificate with a new key, for both sides of a connection.
     ///
-    /// - Throws: ``CryptographyError`` when a name cannot be one, or the certificate would outlive the authority.
+    /// - Throws: ``CryptographyError`` when a name cannot be one, or the certificate would outlive the CA.
     package func issue(_ request: CertificateRequest) throws(CryptographyError) -> IssuedCertificate {
         guard request.validity.notAfter <= certificate.notAfter else {
             throw CryptographyError(
@@ -88,9 +88,9 @@ package final class CertificateAuthority: @unchecked Sendable {
     }
 }
 
-/// What an authority is asked to put into a certificate.
+/// What a CA is asked to put into a certificate.
 package struct CertificateRequest: Hashable, Sendable {
-    /// The common name, for people; nothing is decided by it.
+    /// The common name, for display; nothing is decided by it.
     package let name: String
     package let names: AlternativeNames
     package let validity: Validity

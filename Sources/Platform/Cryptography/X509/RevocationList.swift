@@ -3,9 +3,9 @@ import Domain
 
 /// What a revocation list says (X.509 CRL, RFC 5280, section 5), as plain values.
 package struct RevocationList: Hashable, Sendable {
-    /// The subject of the authority that made it.
+    /// The subject of the CA that made it.
     package let issuer: String
-    /// Grows with every list of an authority; `nil` in lists that do not count.
+    /// Grows with every list of a CA; `nil` in lists that do not count.
     package let number: Int64?
     package let thisUpdate: Timestamp
     /// When the next list is due; `nil` when the list does not say.
@@ -15,14 +15,14 @@ package struct RevocationList: Hashable, Sendable {
 
     package var revokedSerials: Set<CertificateSerial> { Set(revoked.map(\.serial)) }
 
-    /// Reads all lists of a PEM text that may hold one for each authority; none is an empty list.
+    /// Reads all lists of a PEM text that may hold one for each CA; none is an empty list.
     ///
     /// - Throws: ``CryptographyError`` when one is damaged.
     package static func all(pem: [UInt8]) throws(CryptographyError) -> [RevocationList] {
         try all(pem: pem, check: nil)
     }
 
-    /// Reads all lists of a PEM text and checks that each is signed by one of the authorities.
+    /// Reads all lists of a PEM text and checks that each is signed by one of the CAs.
     ///
     /// - Throws: ``CryptographyError`` when one is damaged, or is not signed by any of them.
     package static func all(

@@ -20,8 +20,8 @@ package enum DurableFile {
         try syncDirectory(of: path)
     }
 
-    /// Replaces the file as ``replace(_:with:)`` does, but needs no room on its disk while it keeps its size: a second file of that size
-    /// stays beside it, gets the new bytes in place, and exchanges names with it (renameat2(2)).
+    /// Replaces the file as ``replace(_:with:)`` does, but needs no space on its disk while it keeps its size: a second
+    /// file of that size stays beside it, gets the new bytes in place, and exchanges names with it (renameat2(2)).
     ///
     /// - Throws: ``PortError/Code/unavailable`` when it could not be written; the old file then remains.
     package static func exchange(_ path: String, with bytes: [UInt8]) throws(PortError) {
@@ -33,7 +33,7 @@ package enum DurableFile {
         }
         // The first time, with another size, or on a file system that cannot exchange names.
         try replace(path, with: bytes)
-        // Without a spare file, the next call needs room again.
+        // Without a spare file, the next call needs space again.
         do throws(PortError) { try write(bytes, to: spare, like: path) } catch { unlink(spare) }
     }
 
@@ -46,7 +46,7 @@ package enum DurableFile {
         return bytes.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, 0) } == bytes.count && fsync(file) == 0
     }
 
-    /// Gives a file another name in its directory. Returns whether it has that on the disk.
+    /// Renames a file within its directory. Returns whether the rename is durable.
     static func move(_ path: String, to destination: String) -> Bool {
         guard rename(path, destination) == 0 else { return false }
         do throws(PortError) { try syncDirectory(of: destination) } catch { return false }
@@ -70,7 +70,7 @@ package enum DurableFile {
             throw failure("cannot be opened", path)
         }
         defer { close(file) }
-        // Room first: a disk that fills up in the middle would leave a part.
+        // Space first: a disk that fills up in the middle would leave a part.
         guard fallocate(file, holdfast_keep_size, 0, bytes.count) == 0 || errno == EOPNOTSUPP else {
             defer { unlink(copy) }
             throw failure("has no room on its disk", path)
@@ -132,7 +132,7 @@ package enum DurableFile {
         }
     }
 
-    /// Their names; none where the file system has no attributes.
+    /// Their names; none if the file system has no attributes.
     private static func attributes(of path: String) -> [String] {
         var names = [CChar](repeating: 0, count: longestAttribute)
         let count = listxattr(path, &names, names.count)
@@ -165,13 +165,14 @@ package enum DurableFile {
     }
 }
 
-/// Small files that have their room on the disk already. They become others when it is full: what a failover needs must be stored then too.
+/// Small preallocated files that are renamed into place when the disk is full: what a failover needs must be stored
+/// even then.
 package struct SpareFiles: Sendable {
     let directory: String
 
     package init(directory: String) { self.directory = directory }
 
-    /// Makes those that are missing, as far as there is room.
+    /// Creates the missing ones, as far as space allows.
     package func fill() {
         guard access(path(Self.count), F_OK) != 0 else { return }
         for number in 1...Self.count {
@@ -185,11 +186,11 @@ package struct SpareFiles: Sendable {
         }
     }
 
-    /// Writes the text to a new or existing file, with blanks behind it. Returns whether it is on the disk.
+    /// Writes the text to a new or existing file, padded with spaces. Returns whether it is on the disk.
     package func use(for destination: String, with text: [UInt8]) -> Bool {
         guard text.count <= Self.size else { return false }
         let bytes = text + [UInt8](repeating: UInt8(ascii: " "), count: Self.size - text.count)
-        // The last one is taken first: its absence has them filled up again.
+        // The last one is used first: its absence triggers a refill.
         return (1...Self.count).reversed().contains { number in
             DurableFile.overwriteInPlace(path(number), with: bytes) && DurableFile.move(path(number), to: destination)
         }
@@ -197,7 +198,7 @@ package struct SpareFiles: Sendable {
 
     private func path(_ number: Int) -> String { "\(directory)/spare-\(number)" }
 
-    /// Enough for the orders of several runbooks.
+    /// Enough for the hook requests of several runbooks.
     private static let count = 64
     private static let size = 4096
 }

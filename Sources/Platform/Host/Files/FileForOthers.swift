@@ -1,13 +1,13 @@
 import Glibc
 import Ports
 
-/// A file that other programs read, wherever they see it, and that Holdfast changes on behalf of people.
+/// A file that other programs read, wherever they see it, and that Holdfast changes on behalf of operators.
 package struct FileForOthers {
     private let path: String
 
     /// Follows links, as an editor does.
     ///
-    /// - Throws: ``PortError/Code/rejected`` where a link leads to a file of another owner.
+    /// - Throws: ``PortError/Code/rejected`` if a link leads to a file of another owner.
     package init(_ path: String) throws(PortError) {
         var path = path
         var makers: Set<uid_t> = []

@@ -43,8 +43,8 @@ package struct Account: Sendable {
         self.shell = shell.isEmpty ? "/bin/sh" : shell
     }
 
-    /// Does blocking work on files with this user's rights instead of the agent's: the owner of a directory can put a
-    /// link into it that leads elsewhere.
+    /// Does blocking work on files with this user's permissions instead of the agent's: the owner of a directory can
+    /// put a link into it that leads elsewhere.
     package func run<Value: Sendable>(_ work: @escaping @Sendable () -> Value) async -> Value {
         await DedicatedThread.run {
             // They apply to this thread only (setfsuid(2)), which ends with the work.
@@ -57,7 +57,7 @@ package struct Account: Sendable {
     /// As after a login (login(1)).
     package var environment: [String: String] { ["USER": name, "LOGNAME": name, "HOME": home, "SHELL": shell] }
 
-    /// The command prefix that runs a program with this user's rights instead of the agent's.
+    /// The command prefix that runs a program with this user's permissions instead of the agent's.
     package var setpriv: [String] {
         ["setpriv", "--reuid=\(id)", "--regid=\(group)", "--init-groups", "--inh-caps=-all", "--"]
     }

@@ -14,7 +14,7 @@ final class ChildProcess {
     let ended: Int32
     /// The read end of its output, non-blocking.
     let output: Int32
-    /// Holds the process until it gets a word.
+    /// Blocks the process until it is released.
     private let gate: Pipe?
 
     private init(pid: pid_t, ended: Int32, output: Int32, gate: Pipe?) {

@@ -37,7 +37,7 @@ package struct Command: Hashable, Sendable {
         if let file = files.first(where: { access($0, F_OK) == 0 }) {
             return "\(file) is not executable: chmod +x \(file)"
         }
-        // A file that the agent may not look at may exist.
+        // A file that the agent cannot access may exist.
         let isMissing = files.allSatisfy { access($0, F_OK) != 0 && errno == ENOENT }
         guard isMissing else { return nil }
         let words = program.split(separator: " ").map { "\"\($0)\"" }
@@ -89,15 +89,15 @@ package enum CommandEnd: Hashable, Sendable {
     /// It could not be started, with the reason.
     case notStarted(String)
     /// It was killed but still exists: the kernel holds it, as on a stalled disk. It cannot run a single instruction
-    /// more, but what it asked of the kernel may still take effect.
+    /// more, but its pending system calls may still take effect.
     case leftBehind
 
-    /// One phrase for people, with the last output of the command, if there is any.
+    /// A short description, with the last output of the command, if there is any.
     package func summary(with lastWords: String) -> String {
         lastWords.isEmpty ? summary : "\(summary): \(lastWords)"
     }
 
-    /// One phrase for people.
+    /// A short description.
     package var summary: String {
         switch self {
         case .exited(let code): "exit code \(code)"

@@ -25,8 +25,8 @@ package final class CommandRun: Sendable {
     /// Runs the command. Call it once. Cancelling the task changes nothing; ``stop()`` does.
     ///
     /// - Parameters:
-    ///   - admit: if given, it is asked with the id of the process before the command does anything, on a thread that
-    ///     may block. If it says no, or this process ends before it has answered, the command does nothing.
+    ///   - admit: if given, it is called with the id of the process before the command does anything, on a thread that
+    ///     may block. If it returns false, or this process exits before it returns, the command does nothing.
     ///   - output: called with pieces of standard output and error as they come, on the same thread.
     /// - Returns: how it ended.
     package func run(
@@ -56,7 +56,7 @@ package final class CommandRun: Sendable {
         admit: ((pid_t) -> Bool)?,
         output: (ArraySlice<UInt8>) -> Void
     ) {
-        // Where that cannot be, the agent's log says so and a command fence promises nothing; what closes must run all the same.
+        // If that fails, the agent logs it and a command fence guarantees nothing, but closing commands must still run.
         try? HostView.enter()
         let spawned = ChildProcess.spawn(command, isHeld: admit != nil)
         hasStarted.signal()
@@ -65,7 +65,7 @@ package final class CommandRun: Sendable {
             gone.store(true, ordering: .releasing)
             end.fulfil(.notStarted(failure.reason))
         case .success(let child):
-            // It was given up while it started, and must not act late.
+            // It was abandoned while starting, and must not act late.
             let isAdmitted = !end.isFulfilled && (admit?(child.pid) ?? true) && (admit == nil || !stopSignal.isRaised)
             if isAdmitted { child.letGo() } else { child.signalGroup(SIGKILL) }
             let watched = ChildWatch(child: child, limits: limits, stop: stopSignal).watch(output: output)
@@ -117,8 +117,7 @@ extension Command {
     }
 }
 
-/// Follows one process to its end on the calling thread: reads its output, enforces its limits, and ends it when told
-/// to.
+/// Follows one process to its end on the calling thread: reads its output, enforces its limits, and ends it on request.
 struct ChildWatch {
     /// How far the process has been ended.
     private enum Phase {
@@ -181,7 +180,7 @@ struct ChildWatch {
         return isGraceful ? .terminating(reason) : .killed(reason)
     }
 
-    /// The leader has ended. If it was told to, the rest of its group is killed too.
+    /// The group leader has exited. If it was asked to stop, the rest of its group is killed too.
     private func finish(_ phase: Phase) -> CommandEnd {
         switch phase {
         case .running: return child.status()
@@ -219,7 +218,7 @@ struct ChildWatch {
     }
 
     /// Passes on what is in the pipe, but does not wait for its end: a process that the command left running may keep
-    /// it open for ever.
+    /// it open forever.
     private func drain(_ output: (ArraySlice<UInt8>) -> Void) {
         var bytes = [UInt8](repeating: 0, count: Self.pieceSize)
         for _ in 0..<Self.mostPiecesAtEnd {

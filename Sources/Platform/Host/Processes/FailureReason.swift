@@ -1,4 +1,5 @@
-/// Finds the lines that explain a failure in the output of a command. They are for people; nothing is decided by them.
+/// Finds the lines that explain a failure in the output of a command. They are for display only; no decision depends on
+/// them.
 ///
 /// The last line alone rarely does: npm ends with the path of its log, make with a line number, ansible with a table.
 package struct FailureReason {

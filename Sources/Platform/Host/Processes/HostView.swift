@@ -2,7 +2,7 @@ import CLinux
 import Glibc
 import Ports
 
-/// The host's own view of its files, for everything that an agent runs or reads on behalf of people.
+/// The host's own view of its files, for everything that an agent runs or reads on behalf of operators.
 ///
 /// Many settings of a systemd unit (`PrivateTmp`, `ProtectHome`, `ProtectKernelModules`, …) give a service its own
 /// mounts (systemd.exec(5)). The service sees what the host mounts, but its own unmounts do not reach the host: a fence
@@ -38,7 +38,7 @@ package enum HostView {
         }
     }
 
-    /// The mounts of the process that started the agent, where they differ; `nil` where they are the same.
+    /// The mounts of the process that started the agent, where they differ; `nil` if they are the same.
     private static let mounts: Int32? = {
         guard onlyFollowsOthers, let own = Identity("/proc/self/ns/mnt") else { return nil }
         var process = ProcessEntry(pid: getppid())
@@ -57,7 +57,7 @@ package enum HostView {
     }()
 
     /// Whether the mounts receive changes but pass none on, as systemd arranges it (mount_namespaces(7), `master:`).
-    /// Mounts that a person made with unshare(1) are private on purpose.
+    /// Mounts that an operator made with unshare(1) are private on purpose.
     private static var onlyFollowsOthers: Bool {
         let mounts = TextFile.read("/proc/self/mountinfo") ?? ""
         let lines = mounts.split(separator: "\n").map { $0.split(separator: " ") }
@@ -70,7 +70,7 @@ package enum HostView {
         var device: dev_t
         var number: ino_t
 
-        /// `nil` where there is no file, or this user may not look.
+        /// `nil` if there is no file, or this user cannot access it.
         init?(_ path: String) {
             var status = stat()
             guard stat(path, &status) == 0 else { return nil }

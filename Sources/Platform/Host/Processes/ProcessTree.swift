@@ -95,7 +95,7 @@ package enum ProcessTree {
     private static let pollMicroseconds: UInt32 = 2000
 }
 
-/// Why a hard stop did not end writing.
+/// Why a hard stop did not stop writes.
 package struct HardStopFailure: Error, Hashable, CustomStringConvertible {
     package let description: String
 

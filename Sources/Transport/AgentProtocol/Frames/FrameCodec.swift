@@ -7,8 +7,8 @@ package struct FrameCodec: Sendable {
 
     /// The frame as a line, with the line feed that ends it.
     ///
-    /// Texts for people are cut to the protocol's limit, and a report to the checks that the other side takes. A message that is still
-    /// too long is shortened where that loses nothing important: a report must get through.
+    /// Human-readable texts are cut to the protocol's limit, and a report to the checks that the other side accepts. A
+    /// message that is still too long is shortened where that loses nothing important: a report must get through.
     ///
     /// - Throws: `lineTooLong`, or `malformed` for a value that JSON cannot express.
     package func encode(_ frame: ProtocolFrame, _ memory: inout ReportMemory) throws(Refusal) -> [UInt8] {

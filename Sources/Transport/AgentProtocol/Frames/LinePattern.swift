@@ -2,7 +2,7 @@ import Domain
 
 // Of thousands of lines a second, nearly all differ from the one before them only in numbers. Those are read and written without JSON.
 
-/// The last report that referred to a whole one, and its line around the numbers.
+/// The last report that referred to a full one, and its line as a template around the numbers.
 struct RepetitionPattern {
     private let report: AgentReport
     private let head: [UInt8]
@@ -36,7 +36,7 @@ struct RepetitionPattern {
     }
 }
 
-/// The last answer to a report, and its line around the number.
+/// The last acknowledgement of a report, and its line as a template around the number.
 struct AckPattern {
     private let ack: ReportAck
     private let head: [UInt8]

@@ -7,7 +7,7 @@ package enum ProtocolFrame: Hashable, Sendable {
     case controller(ControllerMessage)
     case chunk(Chunk)
 
-    /// A shorter frame in place of one whose line is too long; `nil` where nothing can be left out.
+    /// A shorter frame in place of one whose line is too long; `nil` if nothing can be left out.
     var shortened: ProtocolFrame? {
         switch self {
         case .agent(.report(let report)): .agent(.report(report.shortened))
@@ -51,7 +51,8 @@ extension HookOutput {
 }
 
 extension HookStatus {
-    /// What it printed goes first. Later steps use the outputs, so these are never cut: the step fails instead and says why.
+    /// Printed output is dropped first. Later steps use the outputs, so these are never cut: the step fails instead and
+    /// says why.
     fileprivate var shortened: HookStatus? {
         guard printed.isEmpty else { return HookStatus(key: key, state: state) }
         guard case .succeeded = state else { return nil }

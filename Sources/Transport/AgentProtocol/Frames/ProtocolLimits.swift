@@ -8,7 +8,7 @@ package enum ProtocolLimits {
     package static let longestLine = line(forChecks: AgentReport.mostChecks)
     /// What a side reads that takes so many checks in one message.
     static func line(forChecks number: Int) -> Int { 1024 * number }
-    /// Bytes of a text for people: one line of a terminal, with some reserve.
+    /// Bytes of human-readable text: one terminal line, with some margin.
     package static let longestText = 512
     /// Bytes of one piece of a hook's output.
     package static let longestOutput = 8192
@@ -26,7 +26,7 @@ package enum ProtocolLimits {
     package static let mostHookParameters = 128
     /// Values that a hook gives to later steps.
     package static let mostOutputs = 64
-    /// Twice the largest controller set, for a change from one to another, with some reserve.
+    /// Twice the largest controller set, for a change from one to another, with some margin.
     package static let mostControllers = 15
     /// Results in a row that a check may ask for.
     package static let mostRepeats: UInt32 = 1000

@@ -99,7 +99,7 @@ extension WireRefusal.Code {
         }
     }
 
-    /// An unknown code of a newer version only means that the order is refused.
+    /// An unknown code of a newer version only means that the request is rejected.
     fileprivate var meaning: Refusal.Code {
         switch self {
         case .lineTooLong: .lineTooLong

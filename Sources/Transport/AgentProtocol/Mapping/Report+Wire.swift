@@ -24,7 +24,7 @@ extension WireReport: WireReadable {
         )
     }
 
-    /// A fence can only have ended before this report.
+    /// A fence cannot have closed later than this report.
     private func leases(of number: ReportNumber) throws(FieldFault) -> [LeaseReport] {
         let read = try Field.list(leases, "leases", atMost: ProtocolLimits.mostNames, key: \.application)
         for (index, lease) in read.enumerated() {

@@ -1,34 +1,36 @@
 import Domain
 
-/// What each end of one connection remembers of the other: how many checks it takes, and which it keeps, so that reports need not
-/// repeat them.
+/// What each end of one connection remembers of the other: how many checks it accepts, and which it keeps, so that
+/// reports need not repeat them.
 ///
-/// The agent sends a report whole, the controller keeps it and says so in its answer, and later reports say `same_as` until
-/// something has changed.
+/// The agent sends a full report, the controller caches it and confirms that in its acknowledgement, and later reports
+/// say `same_as` until something has changed.
 package struct ReportMemory {
-    /// The agent's last whole report; at the controller the one that it keeps.
+    /// At the agent, its last full report; at the controller, the cached one.
     private var whole: AgentReport?
-    /// At the agent: whether the controller has said that it keeps that report.
+    /// At the agent: whether the controller has confirmed that it cached that report.
     private var isKept = false
     private var repetitionsLeft = 0
     /// At the controller.
     private(set) var repetition: RepetitionPattern?
     private var answer: AckPattern?
-    /// How many checks the other side takes in one message, as far as it has said so.
+    /// How many checks the peer accepts in one message, as far as it has advertised.
     package private(set) var mostChecks: Int
-    /// How many it takes for certain: an agent says it first of all, and a controller only when it answers.
+    /// How many it accepts for certain: an agent advertises it in its first message, a controller only when it
+    /// responds.
     private var certainChecks = AgentReport.guaranteedChecks
 
     package init(mostChecks: Int = AgentReport.guaranteedChecks) { self.mostChecks = mostChecks }
 
-    /// After so many, a report is whole again: people want to see fresh figures. Chance decides, since thousands of agents that come
-    /// together would otherwise send their whole reports in the same second for ever.
+    /// After this many repetitions a full report is sent, so that operators see fresh figures. The count is random,
+    /// since thousands of agents that connect together would otherwise send their full reports in the same second
+    /// forever.
     private static let repetitions = 15...30
 
     // MARK: Sending
 
-    /// The frame with no more checks than the other side takes. Controllers assign only what they take themselves: this concerns the
-    /// older ones among several.
+    /// The frame with no more checks than the peer accepts. Controllers assign only as many as they accept themselves,
+    /// so this affects only older ones in a mixed-version cluster.
     func fitted(_ frame: ProtocolFrame) -> ProtocolFrame {
         guard case .agent(.report(var report)) = frame, report.checks.count > mostChecks else { return frame }
         report.checks.removeSubrange(mostChecks...)
@@ -58,7 +60,7 @@ package struct ReportMemory {
         return wire
     }
 
-    /// Whether an answer has to say that the report is kept.
+    /// Whether an acknowledgement must confirm that the report is cached.
     private func isNews(_ ack: ReportAck) -> Bool { whole?.number == ack.number }
 
     /// The line of an answer that differs from the last one in its number alone.
@@ -72,7 +74,7 @@ package struct ReportMemory {
         answer = AckPattern(line, ack)
     }
 
-    /// The kept report whose checks say the same; `nil` if this one must be whole. It then takes the other's place.
+    /// The cached report with the same check results; `nil` if this one must be sent in full, and then replaces it.
     private mutating func reference(for report: AgentReport) -> ReportNumber? {
         if isKept, repetitionsLeft > 0, let whole, report.repeats(whole) {
             repetitionsLeft -= 1
@@ -97,7 +99,7 @@ package struct ReportMemory {
         if case .controller(.refusal) = frame {
             // Perhaps an older version has taken the controller's place.
             if !isKept { mostChecks = certainChecks }
-            // Perhaps of a report that refers to another.
+            // The refusal may be for a report that refers to another.
             isKept = false
         }
         guard case .agent(.report(var report)) = frame else { return frame }
@@ -110,7 +112,7 @@ package struct ReportMemory {
         return .agent(.report(report))
     }
 
-    /// The checks of the kept report with their present ages.
+    /// The checks of the kept report with their current ages.
     private func checks(of report: WireReport) throws(FieldFault) -> [CheckReport] {
         guard let whole, whole.number.rawValue == report.sameAs, whole.checks.count == report.ages.count else {
             let problem = "is \(report.sameAs), but this is not the report that is kept; send it whole"
@@ -132,8 +134,8 @@ extension AgentReport {
 }
 
 extension CheckReport {
-    /// Whether nothing that a decision may rest on has changed but the age. Positions of databases change all the time, and people read why
-    /// a check fails.
+    /// Whether nothing that a decision may rest on has changed but the age. Positions of databases change all the time,
+    /// and operators read why a check fails.
     fileprivate func repeats(_ older: CheckReport) -> Bool {
         application == older.application && check == older.check && subject == older.subject && status == older.status
             && hasBeenUp == older.hasBeenUp && badFor == nil && older.badFor == nil && latest.outcome == .passed

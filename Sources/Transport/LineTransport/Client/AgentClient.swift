@@ -17,7 +17,7 @@ package final class AgentClient: ControllerLink {
     ///
     /// - Parameters:
     ///   - configuration: the controllers, and the limits.
-    ///   - tls: the agent's certificate, and the authorities that it trusts.
+    ///   - tls: the agent's certificate, and the CAs that it trusts.
     ///   - clock: its wall clock shows when a controller's certificate has expired.
     ///   - random: for the jitter between attempts.
     ///   - logger: for the reasons why connections end.
@@ -67,7 +67,8 @@ package final class AgentClient: ControllerLink {
         connectors[index].send(message)
     }
 
-    /// Says hello again, since the agent has other hooks or fences now. Open connections go on, and with them the leases.
+    /// Resends the hello, since the agent has other hooks or fences now. Open connections go on, and with them the
+    /// leases.
     package func introduce(_ hello: AgentHello) {
         parts.introduction.change(to: hello)
         send(.hello(hello), to: nil)
@@ -86,7 +87,8 @@ package final class AgentClient: ControllerLink {
         return context
     }
 
-    /// Sends pending messages, and closes all connections for good. The reader gets pending events, and then the end.
+    /// Sends pending messages, and closes all connections permanently. The reader gets pending events, and then the
+    /// end.
     package func close() async {
         await withTaskGroup { group in
             for connector in connectors { group.addTask { await connector.stop() } }
@@ -149,7 +151,7 @@ final class ControllerDirectory: Sendable {
     private let connectors = Mutex<[ControllerID: Int]>([:])
 
     /// Registers a connection. Returns whether it is the only one to that controller: two addresses of the same
-    /// controller would replace each other for ever.
+    /// controller would replace each other forever.
     func enter(_ controller: ControllerID, by connector: Int) -> Bool {
         connectors.withLock { connectors in
             guard connectors[controller] == nil else { return false }

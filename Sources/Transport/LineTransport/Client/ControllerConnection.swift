@@ -63,7 +63,8 @@ final class ControllerConnection: ChannelInboundHandler {
             )
         }
         controller = found
-        // In this order, a hello that changes now is said in one way or the other. Messages are sent on a later turn.
+        // This ordering ensures that a concurrently changed hello is sent either way. Messages are sent on a later
+        // event loop tick.
         connector.acceptMessages()
         context?.writeAndFlush(wrapOutboundOut(.agent(.hello(parts.introduction.hello))), promise: nil)
         lastSign = .now()

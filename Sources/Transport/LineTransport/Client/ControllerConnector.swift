@@ -138,8 +138,8 @@ extension ControllerConnector {
     /// The connection works: the controller has sent something.
     func proven() { state.value.backoff.reset() }
 
-    /// Reconnecting quickly would replace another process with the same certificate, which would then do the same, for
-    /// ever.
+    /// Reconnecting quickly would replace another process with the same certificate, which would then do the same,
+    /// forever.
     func replaced() { state.value.backoff.exhaust() }
 
     /// The number is that of the checks which the controller takes in a report; `nil` if it never answered one.
@@ -179,10 +179,10 @@ struct Backoff {
         self.longest = longest
     }
 
-    /// After a sign that the connection works.
+    /// Called once the connection is known to work.
     mutating func reset() { failures = 0 }
 
-    /// After a sign that reconnecting quickly would do harm.
+    /// Called when reconnecting quickly would do harm.
     mutating func exhaust() { failures = Self.mostDoublings }
 
     /// The next wait: between half of the full one and all of it.

@@ -7,11 +7,11 @@ import NIOPosix
 import Ports
 import TLS
 
-/// Looks whether a controller can be reached and lets this agent in.
+/// Checks whether a controller is reachable and accepts this agent.
 ///
 /// It ends the connection before a hello: that would replace the connection of an agent that runs with the same certificate.
 package struct ControllerProbe: Sendable {
-    /// What has answered.
+    /// The controller that responded.
     package struct Sight: Hashable, Sendable {
         package var controller: ControllerID
         /// How far its wall clock is ahead of this host's, give or take the time of the handshake; negative where it is behind.
@@ -35,7 +35,8 @@ package struct ControllerProbe: Sendable {
         self.group = group
     }
 
-    /// - Throws: ``PortError/Code/unavailable`` where nothing answers, ``PortError/Code/rejected`` where one side refuses the other.
+    /// - Throws: ``PortError/Code/unavailable`` if nothing answers, ``PortError/Code/rejected`` if one side refuses the
+    ///   other.
     package func look(at address: NetworkAddress) async throws(PortError) -> Sight {
         let timeout = TimeAmount(Self.patience)
         let loop = group.next()
@@ -74,18 +75,18 @@ package struct ControllerProbe: Sendable {
     }
 
     private static let patience = Duration.seconds(5)
-    /// The system asks its second name server after five seconds.
+    /// The system queries its second name server after five seconds.
     private static let longestLookUp = Duration.seconds(15)
 }
 
-/// Completes the handshake and says goodbye. A controller answers that only if it accepts the certificate.
+/// Completes the handshake and sends close_notify. A controller answers that only if it accepts the certificate.
 private final class ProbeConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
     private let cluster: String
     private let clock: any TimeSource
     private let promise: EventLoopPromise<ControllerProbe.Sight>
-    /// None where NIO itself gives the connection up: a name with several addresses may lead to more than one.
+    /// None if NIO itself gives the connection up: a name with several addresses may lead to more than one.
     private var result: Result<ControllerProbe.Sight, any Error>?
 
     init(cluster: String, clock: any TimeSource, promise: EventLoopPromise<ControllerProbe.Sight>) {

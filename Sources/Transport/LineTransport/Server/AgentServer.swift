@@ -25,7 +25,8 @@ package final class AgentServer: AgentGateway {
         events = AsyncStream(unfolding: { await inbox.next() })
     }
 
-    /// Not those that the process shares: behind thousands of reports, its requests to DNS, the store and pagers would time out.
+    /// Separate from the process's shared loops: behind thousands of reports, its requests to DNS, the store and pagers
+    /// would time out.
     package static let ownLoops = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
 
     /// Starts to listen.
@@ -108,7 +109,7 @@ package final class AgentServer: AgentGateway {
         package var helloTimeout = Duration.seconds(10)
         /// An agent that sends nothing for this long is disconnected.
         package var agentSilence = Duration.seconds(30)
-        /// An operator that neither asks nor reads for this long is disconnected.
+        /// An operator that neither sends nor reads for this long is disconnected.
         package var operatorSilence = Duration.seconds(120)
         /// Bytes that may wait for a peer that does not read; the kernel holds about as many again. Two of the longest lines must fit.
         package var mostUnsentBytes = 8 << 20

@@ -7,7 +7,7 @@ import Ports
 import Synchronization
 import TLS
 
-/// The connections of one event loop. Other threads post orders, which are carried out in batches: many messages need
+/// The connections of one event loop. Other threads post commands, which are executed in batches: many messages need
 /// only one wake-up, and one flush for each connection.
 final class ConnectionLoop: ReadResuming {
     private struct Orders {
@@ -26,7 +26,7 @@ final class ConnectionLoop: ReadResuming {
         connections = .makeBoxSendingValue([:], eventLoop: eventLoop)
     }
 
-    /// Carries out all orders and the last one at once: the process is about to end.
+    /// Immediately executes all pending commands and this final one: the process is about to exit.
     func close(with refusal: Refusal) {
         post(.closeAll(refusal))
         eventLoop.execute { self.carryOut() }
@@ -49,7 +49,8 @@ final class ConnectionLoop: ReadResuming {
         eventLoop.scheduleTask(in: Self.gatheringTime, deliver)
         guard eventLoop.inEventLoop, connections.value.count >= Self.crowd else { return }
         eventLoop.execute {
-            // Blocks the event loop on purpose: what arrives meanwhile is read at once. After much other work there is no time left for it.
+            // Deliberately blocks the event loop, so that what arrives meanwhile is read in one batch. A busy loop has
+            // no time left to sleep.
             let rest = end - .now()
             if rest > .zero { usleep(UInt32(rest.nanoseconds / 1000)) }
         }
@@ -64,7 +65,7 @@ final class ConnectionLoop: ReadResuming {
 
     func resumeReading() { post(.resumeReading) }
 
-    /// Far more than the answers to one report of every connection. An event loop that is so far behind is stuck.
+    /// Far more than the responses to one report of every connection. An event loop that is so far behind is stuck.
     private static let mostOrders = 262_144
 }
 
@@ -101,7 +102,7 @@ extension ConnectionLoop {
     }
 }
 
-/// Orders of other threads to the connections of an event loop.
+/// Commands from other threads to the connections of an event loop.
 enum LoopCommand: Sendable {
     case send(ControllerMessage, ConnectionID)
     case answer(OperatorRequest.ID, ChunkSequence)

@@ -20,7 +20,7 @@ final class GatewayHub: Sendable {
         var agents = AgentRegistry()
         var operators: [ConnectionID: ConnectionLoop] = [:]
         var lastConnection: ConnectionID = 0
-        /// When what was told of each peer's certificate.
+        /// The fault last reported for each peer's certificate, and when.
         var certificates: [PeerIdentity: (trouble: CertificateFault, at: Instant)] = [:]
     }
 
@@ -54,7 +54,7 @@ final class GatewayHub: Sendable {
 // MARK: - Agents
 
 extension GatewayHub {
-    /// Announces an agent that has said hello. An older connection of it is told and closed.
+    /// Announces an agent that has said hello. An older connection of it is notified and closed.
     func enter(_ peer: AgentPeer) throws(Refusal) {
         let result = state.withLock { state in
             Result { () throws(Refusal) in
@@ -109,7 +109,7 @@ extension GatewayHub {
 // MARK: - Certificates
 
 extension GatewayHub {
-    /// Passes on what is wrong with a peer's certificate. A refused peer comes again every few seconds.
+    /// Reports a fault in a peer's certificate. A rejected peer reconnects every few seconds.
     func tell(
         of peer: PeerIdentity,
         _ trouble: CertificateFault,

@@ -9,7 +9,7 @@ struct OperatorExchange {
 
     /// Whether the reader has a request.
     var hasOpenRequests: Bool { !unanswered.isEmpty }
-    /// Whether an answer is being sent.
+    /// Whether a response is being sent.
     var isAnswering: Bool { !answers.isEmpty }
     /// Whether the operator waits for this server.
     var isWaiting: Bool { !unanswered.isEmpty && answers.isEmpty }
@@ -32,7 +32,7 @@ struct OperatorExchange {
         return body
     }
 
-    /// Keeps an answer for sending; ignored if the request is not open.
+    /// Keeps a response for sending; ignored if the request is not open.
     mutating func answer(_ request: UInt64, with chunks: ChunkSequence) {
         guard unanswered.remove(request) != nil else { return }
         answers.append(chunks)

@@ -59,9 +59,9 @@ final class ServerAcceptor: Sendable {
 
 /// Sockets that are not authenticated yet, and the number of those that are.
 ///
-/// Anyone can open a socket, so these do not count towards the limit of connections: otherwise strangers could lock
-/// agents out. When there are too many, the one that has waited longest is closed: an honest peer needs only a few
-/// round trips.
+/// Anyone can open a socket, so these do not count towards the limit of connections: otherwise unauthenticated peers
+/// could lock agents out. When there are too many, the one that has waited longest is closed: an honest peer needs only
+/// a few round trips.
 final class HandshakeQueue: Sendable {
     private struct State {
         var waiting: [ConnectionID: any NIOCore.Channel] = [:]
@@ -86,7 +86,7 @@ final class HandshakeQueue: Sendable {
         }
     }
 
-    /// The peer has shown a valid certificate. Returns whether there is room for it.
+    /// The peer has shown a valid certificate. Returns whether there is space for it.
     func admit(_ id: ConnectionID) -> Bool {
         state.withLock { state in
             state.waiting[id] = nil

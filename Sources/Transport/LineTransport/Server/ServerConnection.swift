@@ -36,9 +36,9 @@ final class ServerConnection: ChannelInboundHandler {
     var context: ChannelHandlerContext?
     /// Why the connection ends; the first reason counts.
     private var endReason: String?
-    /// When the peer last showed a sign of life.
+    /// When the peer was last active.
     private var lastSign = NIODeadline.now()
-    /// Whether the rest of an answer waits for its next turn on the event loop.
+    /// Whether the rest of a response waits for its next turn on the event loop.
     private var isSendingLater = false
     private var silenceTimer: Scheduled<Void>?
     private var expiryTimer: Scheduled<Void>?
@@ -202,7 +202,7 @@ extension ServerConnection {
         context.fireChannelWritabilityChanged()
     }
 
-    /// Sends a few chunks at a time, so that acks to agents on the same event loop do not wait for a long answer.
+    /// Sends a few chunks at a time, so that acks to agents on the same event loop do not wait for a long response.
     private func sendAnswers() {
         guard let context else { return }
         var rest = Self.mostChunksAtOnce
@@ -228,7 +228,7 @@ extension ServerConnection {
     private static let mostChunksAtOnce = 4
 }
 
-/// Passes on what people have to see to about certificates: only the server of a refused peer knows who it was.
+/// Reports certificate problems that operators must fix: only the server that rejected a peer knows who it was.
 extension ServerConnection {
     func tell(_ trouble: CertificateFault, of uris: [String]) {
         guard let peer = try? PeerIdentity(uris: uris, cluster: server.configuration.cluster) else { return }
@@ -239,8 +239,8 @@ extension ServerConnection {
         if let certificate { tell(trouble, of: certificate.uris) }
     }
 
-    /// To be called once the peer is announced: with a new certificate, the trouble of the old one is over. This server's own
-    /// certificate is looked at on the way.
+    /// Call this once the peer is announced: a new certificate clears the fault of the old one. It also checks this
+    /// server's own certificate.
     private func tellIfCertificateEndsSoon() {
         for shown in [certificate, server.tls.current.certificate].compactMap({ $0 })
         where shown.notAfter - server.clock.now.wall < Self.soon {
@@ -286,7 +286,7 @@ extension ServerConnection {
 
     private func judgeSilence() {
         guard let limit = silenceLimit else { return }
-        // An operator that waits for an answer sends nothing.
+        // An operator that waits for a response sends nothing.
         if exchange.isWaiting { lastSign = .now() }
         guard lastSign + limit <= .now() else { return watchForSilence() }
         cutOff("\(silenceText) for \(limit.nanoseconds / 1_000_000) ms")
@@ -335,7 +335,7 @@ extension ServerConnection {
         flush()
     }
 
-    /// Tells the peer the reason, and closes.
+    /// Sends the peer the reason, and closes.
     ///
     /// An operator with an open request gets no reason: a refusal would mean that nothing was done.
     func end(with refusal: Refusal) {
@@ -370,7 +370,7 @@ extension ServerConnection {
         }
     }
 
-    /// The answer was sent and, where necessary, the connection is being closed.
+    /// The response was sent and, where necessary, the connection is being closed.
     private func refused(_ fault: FrameFault) {
         log("a line was refused", fault.refusal)
         if fault.endsConnection { leave(reason: fault.refusal.message) } else { flush() }
@@ -401,7 +401,7 @@ extension ServerConnection {
         phase = .ended
     }
 
-    /// As people know it: a server that listens on IPv6 too sees `192.0.2.10` as `::ffff:192.0.2.10`.
+    /// The address in its familiar form: a dual-stack server sees `192.0.2.10` as `::ffff:192.0.2.10`.
     private var peerHost: String? {
         guard let host = context?.remoteAddress?.ipAddress else { return nil }
         return host.utf8.contains(UInt8(ascii: ".")) ? String(host.trimmingPrefix("::ffff:")) : host
