@@ -18,15 +18,15 @@ extension Controller {
         case .refold: isJournalMissed = true
         case .stop: break
         case .recordOldGrantsEnded(let version): begin { await $0.recordOldGrantsEnded(before: version) }
-        case .lease(let application, let order): begin { await $0.carryOut(order, for: application) }
+        case .lease(let application, let request): begin { await $0.carryOut(request, for: application) }
         case .leave(let handOver): begin { $0.handle(.left(isStored: await $0.leave(handOver))) }
         case .forget(let handOver, let owner): begin { await $0.forget(handOver, of: owner) }
-        case .perform(let order):
-            let part = part(of: order)
-            begin { $0.handle(.stepEnded(order.key, await $0.perform(order, part))) }
-        case .inspect(let order):
-            let work = StepWork(ports: ports, part: part(of: order))
-            begin { $0.handle(.stepInspected(order.key, await work.inspect(order))) }
+        case .perform(let request):
+            let part = part(of: request)
+            begin { $0.handle(.stepEnded(request.key, await $0.perform(request, part))) }
+        case .inspect(let request):
+            let work = StepWork(ports: ports, part: part(of: request))
+            begin { $0.handle(.stepInspected(request.key, await work.inspect(request))) }
         case .lookAtDNS(let task):
             begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).sight(), isAfterRepair: false)) }
         case .repairDNS(let task):
@@ -55,15 +55,15 @@ extension Controller {
     }
 
     /// Resolved against the plan at the time the step is requested; the job may start after a newer plan was applied.
-    private func part(of order: StepRequest) -> NamedInPlan {
-        NamedInPlan(order, of: machine?.cluster.applications[order.application]?.plan)
+    private func part(of request: StepRequest) -> NamedInPlan {
+        NamedInPlan(request, of: machine?.cluster.applications[request.application]?.plan)
     }
 
     private func adopt(_ adoption: DNSAdoption, by name: OperatorName, for number: RequestNumber) async {
         let work = await dnsWork(adoption.task)
         let failure = await work.adopt(override: adoption.override)
         // The response lists the neighbouring records.
-        if failure == nil { await lookBeside(adoption.task, work) }
+        if failure == nil { await probeNeighbours(adoption.task, work) }
         handle(.dnsAdopted(number, by: name, adoption, failure: failure))
     }
 
@@ -71,13 +71,13 @@ extension Controller {
         let work = await dnsWork(task)
         let reading = await work.clock()
         handle(.dnsClockMeasured(task, reading))
-        if case .ahead = reading { await lookBeside(task, work) }
+        if case .ahead = reading { await probeNeighbours(task, work) }
     }
 
     /// Reads the key file. Like all external files it is read off the actor, which must stay responsive to agents.
     private nonisolated func dnsWork(_ task: DNSTask) async -> DNSWork { DNSWork(ports.dns, task) }
 
-    private func lookBeside(_ task: DNSTask, _ work: DNSWork) async {
+    private func probeNeighbours(_ task: DNSTask, _ work: DNSWork) async {
         if let neighbours = await work.neighbours() { handle(.dnsNeighboursSeen(task, neighbours)) }
     }
 
@@ -116,12 +116,12 @@ extension Controller {
     }
 
     /// An unfenced call is made only within the effect window (rule S3).
-    func perform(_ order: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
+    func perform(_ request: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
         let work = StepWork(ports: ports, part: part)
-        guard let entry = order.action.uses.kind?.entry, entry.actsOutside, !entry.isFenced else {
-            return await work.perform(order)
+        guard let entry = request.action.uses.kind?.entry, entry.actsOutside, !entry.isFenced else {
+            return await work.perform(request)
         }
-        switch await whileLeading({ .success(await work.perform(order)) }) {
+        switch await whileLeading({ .success(await work.perform(request)) }) {
         case .success(let result): return result
         case .failure(let error): return error.tryResult
         }
@@ -153,9 +153,9 @@ extension Controller {
 
     // MARK: Votes
 
-    private func carryOut(_ order: LeaseGrantor.Effect, for application: ApplicationID) async {
+    private func carryOut(_ request: LeaseGrantor.Effect, for application: ApplicationID) async {
         guard let process else { return }
-        switch order {
+        switch request {
         case .cast(let vote): handle(.leaseStoreAnswered(application, .voteEnded(vote, await cast(vote))))
         case .withdraw(let epoch):
             let result = await withdraw(process, application, epoch)

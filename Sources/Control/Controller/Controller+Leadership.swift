@@ -114,7 +114,7 @@ extension Controller {
     ///
     /// - Throws: ``PortError`` `.conditionFailed` when this process is not its controller's newest.
     func renew(_ led: Term, _ process: ControllerProcess) async throws(PortError) {
-        let asked = ports.time.now.instant
+        let requestedAt = ports.time.now.instant
         let answer: Term?
         do throws(PortError) {
             answer = try await ports.store.campaign(process)
@@ -130,7 +130,7 @@ extension Controller {
                 after: PortError(.conditionFailed, "\(settings.id) is no longer the leader of term \(led)")
             )
         }
-        confirmedAt = max(confirmedAt ?? asked, asked)
+        confirmedAt = max(confirmedAt ?? requestedAt, requestedAt)
         if let upkeep = ports.store.upkeep, upkeep != toldUpkeep {
             toldUpkeep = upkeep
             handle(.storeTidied(failure: upkeep.failure))

@@ -27,7 +27,7 @@ extension Controller {
             case .refused(let answer): reply(answer, to: number)
             case .admitted(let name):
                 requests.note(command.names, of: number)
-                await carryOut(command, key: try call.orderKey(of: name), by: name, for: number)
+                await carryOut(command, key: try call.idempotencyKey(of: name), by: name, for: number)
             }
         } catch {
             reply(
@@ -210,8 +210,8 @@ extension Controller {
         switch await acknowledgements(of: notification.deduplicationKey, on: channel) {
         case .success: reply(OperatorAnswer(.done, message), to: number)
         case .failure(let error):
-            let trouble = "\(message), but does not tell who acknowledges a page: \(error)"
-            reply(OperatorAnswer(.failed, trouble), to: number)
+            let problem = "\(message), but does not tell who acknowledges a page: \(error)"
+            reply(OperatorAnswer(.failed, problem), to: number)
         }
         try? await ports.time.sleep(until: began.instant + Self.testLength)
         notification.title = "resolved: \(notification.title)"
@@ -254,13 +254,13 @@ extension Controller: LinkHandler {
     }
 
     package func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) {
-        let person = machine?.reader(of: channel) ?? name ?? OperatorName(channel.rawValue)
-        handle(.acknowledgedByLink(LinkAcknowledgement(of: id, on: channel, by: person)))
+        let responder = machine?.reader(of: channel) ?? name ?? OperatorName(channel.rawValue)
+        handle(.acknowledgedByLink(LinkAcknowledgement(of: id, on: channel, by: responder)))
     }
 }
 
 extension OperatorCall {
-    fileprivate func orderKey(of name: OperatorName) throws -> IdempotencyKey? {
+    fileprivate func idempotencyKey(of name: OperatorName) throws -> IdempotencyKey? {
         guard let key, !command.isQuestion else { return nil }
         let order = String(decoding: try OperatorJSON.body(of: OperatorCall(command)), as: UTF8.self)
         return IdempotencyKey(by: name, text: key, order: String(order.fingerprint, radix: 16))

@@ -34,12 +34,14 @@ extension Controller {
     private func wait(atMost limit: Duration, until isSo: (ControllerMachine) -> Bool) async {
         let end = ports.time.now.instant + limit
         while let machine, !isSo(machine), ports.time.now.instant < end {
-            guard (try? await ports.time.sleep(until: ports.time.now.instant + Self.look)) != nil else { return }
+            guard (try? await ports.time.sleep(until: ports.time.now.instant + Self.pollInterval)) != nil else {
+                return
+            }
         }
     }
 
     private static var longestResignation: Duration { .seconds(5) }
-    private static var look: Duration { .milliseconds(50) }
+    private static var pollInterval: Duration { .milliseconds(50) }
     /// Ample time for a controller that was just restarted to grant leases again. Half of the unit's `TimeoutStopSec`.
     private static var longestDrain: Duration { .seconds(60) }
     /// Enough for a slow store to respond, and for one more report from every agent.

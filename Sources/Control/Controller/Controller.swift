@@ -63,7 +63,7 @@ package actor Controller {
     ///   retrying cannot fix.
     package func run() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { await self.hearAgents() }
+            group.addTask { await self.receiveAgentEvents() }
             group.addTask { try await self.work() }
             _ = try await group.next()
             group.cancelAll()
@@ -76,7 +76,7 @@ package actor Controller {
             group.addTask { try await self.watchBoard() }
             group.addTask { try await self.followJournal() }
             group.addTask { try await self.campaign() }
-            group.addTask { try await self.keepTime() }
+            group.addTask { try await self.runTicks() }
             group.addTask { try await self.commitInOrder() }
             group.addTask { await self.publishOpinions() }
             group.addTask { await self.answerRequests() }
@@ -102,13 +102,13 @@ package actor Controller {
         decisions.add(())
     }
 
-    private func hearAgents() async {
+    private func receiveAgentEvents() async {
         for await batch in ports.gateway.events {
-            for event in batch { hear(event) }
+            for event in batch { receive(event) }
         }
     }
 
-    private func hear(_ event: GatewayEvent) {
+    private func receive(_ event: GatewayEvent) {
         guard machine != nil else { return hearEarly(event) }
         switch event {
         case .connected(_, .agent(let region, let id)): handle(.agentConnected(id, region))
@@ -118,11 +118,11 @@ package actor Controller {
         case .connected, .disconnected: break
         case .received(let received): handle(.agentSaid(received.agent, received.region, received.message))
         case .requested(let request): asked.add(request)
-        case .certificateShown(let peer, let trouble): handle(.certificateShown(peer, trouble))
+        case .certificateShown(let peer, let fault): handle(.certificateShown(peer, fault))
         }
     }
 
-    private func keepTime() async throws {
+    private func runTicks() async throws {
         var known: StoreProbe?
         while true {
             if let probe = ports.store.probe, probe != known {
@@ -131,12 +131,12 @@ package actor Controller {
             }
             handle(.ticked)
             ports.supervisor.loopRan()
-            sayWhetherReady()
+            reportReadiness()
             try await ports.time.sleep(until: ports.time.now.instant + Self.tick)
         }
     }
 
-    private func sayWhetherReady() {
+    private func reportReadiness() {
         guard !isReady, let missing = machine?.missingToBeReady(at: ports.time.now) else { return }
         guard missing.isEmpty else { return ports.supervisor.starting() }
         isReady = true
@@ -189,7 +189,7 @@ package actor Controller {
 
     private func write(_ commits: [Commit]) async -> PortError? {
         guard let process, let term = commits.first?.term else { return nil }
-        let asked = ports.time.now.instant
+        let requestedAt = ports.time.now.instant
         let records = commits.flatMap(\.records)
         if !records.isEmpty {
             do throws(PortError) {
@@ -197,8 +197,8 @@ package actor Controller {
             } catch {
                 return error
             }
-            confirmedAt = max(confirmedAt ?? asked, asked)
-            tally.commits.note(ports.time.now.instant - asked)
+            confirmedAt = max(confirmedAt ?? requestedAt, requestedAt)
+            tally.commits.note(ports.time.now.instant - requestedAt)
         }
         for record in records { logger.info("\(record.event.summary)") }
         for effect in commits.flatMap(\.effects) { dispatch(effect) }

@@ -19,7 +19,7 @@ struct StepWork: Sendable {
 
     func inspect(_ order: StepRequest) async -> Execution.Inspection {
         switch order.action.controllerStep {
-        case .dnsFailover: await lookForFailover(order)
+        case .dnsFailover: await inspectFailover(order)
         case .httpVerify: .notDone
         case .notify: .unknown(reason: "whether the message arrived is unknown")
         case nil: .unknown(reason: "\(order.action.uses) is not a step of a controller")
@@ -67,13 +67,13 @@ struct StepWork: Sendable {
     private static var propagationPause: Duration { .milliseconds(100) }
 
     /// Shorter than an execution's timeout for inspecting a step.
-    private static var longestLook: Duration { .seconds(10) }
+    private static var inspectionTimeout: Duration { .seconds(10) }
 
-    private func lookForFailover(_ order: StepRequest) async -> Execution.Inspection {
+    private func inspectFailover(_ order: StepRequest) async -> Execution.Inspection {
         guard let work = work(for: order) else { return .notDone }
         do throws(PortError) {
             guard try await work.isDone() else { return .notDone }
-            let (isDone, summary) = try await awaitPropagation(work, atMost: min(order.timeout, Self.longestLook))
+            let (isDone, summary) = try await awaitPropagation(work, atMost: min(order.timeout, Self.inspectionTimeout))
             return isDone ? .done(outputs: [:], summary: summary) : .failed(reason: summary)
         } catch {
             return .unknown(reason: error.message)

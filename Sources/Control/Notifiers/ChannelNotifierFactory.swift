@@ -9,7 +9,7 @@ package struct ChannelNotifierFactory: NotifierFactory {
     private let logger: Logger
     private let web = WebClient()
     private let receipts = Receipts()
-    private let putOff: DeferredMail
+    private let deferred: DeferredMail
 
     /// - Parameters:
     ///   - time: its wall clock goes into signatures.
@@ -17,7 +17,7 @@ package struct ChannelNotifierFactory: NotifierFactory {
     package init(time: any TimeSource, logger: Logger) {
         self.time = time
         self.logger = logger
-        putOff = DeferredMail(time: time, logger: logger)
+        deferred = DeferredMail(time: time, logger: logger)
     }
 
     package func notifier(for channel: Domain.Channel) throws(PortError) -> any Notifier {
@@ -35,7 +35,7 @@ package struct ChannelNotifierFactory: NotifierFactory {
         case .slack: return try SlackNotifier(channel.with, of: place, over: web)
         case .statusPage: return try StatusPageNotifier(channel.with, of: place, over: web)
         case .mastodon: return try MastodonNotifier(channel.with, of: place, over: web)
-        case .email: return try EmailNotifier(channel.with, of: place, putOff)
+        case .email: return try EmailNotifier(channel.with, of: place, deferred)
         case nil:
             let remedy = channel.uses.name.remedy(among: ChannelKind.knownNames)
             throw PortError(.rejected, "\(place): unknown notifier \(channel.uses); \(remedy)")

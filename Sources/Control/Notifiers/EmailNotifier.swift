@@ -11,10 +11,10 @@ struct EmailNotifier: Notifier {
     private let server: MailServer
     private let sender: String
     private let receivers: [String]
-    private let putOff: DeferredMail
+    private let deferred: DeferredMail
 
     /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
-    init(_ parameters: Parameters, of place: String, _ putOff: DeferredMail) throws(PortError) {
+    init(_ parameters: Parameters, of place: String, _ deferred: DeferredMail) throws(PortError) {
         let parameters = try ProviderParameters(parameters, of: ChannelKind.email, place)
         guard let server = try parameters.text("server").flatMap({ HostAndPort($0) }) else {
             throw parameters.wrong("server", "must be a mail server such as smtp.example.com")
@@ -37,11 +37,11 @@ struct EmailNotifier: Notifier {
             trustFile: try parameters.text("trust_file"),
             timeout: try parameters.timeout(usually: .seconds(30))
         )
-        self.putOff = putOff
+        self.deferred = deferred
     }
 
     func deliver(_ notification: Domain.Notification) async throws(PortError) {
-        putOff.forget(whatComesBefore: notification, for: receivers)
+        deferred.forget(whatComesBefore: notification, for: receivers)
         let message = EmailMessage(notification, from: sender, to: receivers).text
         var failures: [(receiver: String, error: PortError)] = []
         for (index, receiver) in receivers.enumerated() {
@@ -59,7 +59,7 @@ struct EmailNotifier: Notifier {
             throw failure.error
         }
         for (receiver, error) in failures {
-            putOff.keep(notification, for: receiver, after: error) { () throws(PortError) in
+            deferred.keep(notification, for: receiver, after: error) { () throws(PortError) in
                 if let refusal = try await send(message, to: receiver) { throw refusal }
             }
         }
@@ -151,7 +151,7 @@ struct EmailMessage {
 /// E-mails that a server accepted for some recipients and deferred for others, as with greylisting. Each is resent to
 /// that recipient alone until it is accepted or superseded by a newer notification.
 final class DeferredMail: Sendable {
-    private struct Letter {
+    private struct Entry {
         let number: Int
         let notification: Domain.Notification
         let receiver: String
@@ -159,7 +159,7 @@ final class DeferredMail: Sendable {
 
     private let time: any TimeSource
     private let logger: Logger
-    private let waiting = Mutex<(letters: [Letter], count: Int)>(([], 0))
+    private let waiting = Mutex<(entries: [Entry], count: Int)>(([], 0))
 
     init(time: any TimeSource, logger: Logger) {
         self.time = time
@@ -169,7 +169,7 @@ final class DeferredMail: Sendable {
     /// Cancels the deferred e-mails to these recipients that the notification supersedes.
     func forget(whatComesBefore notification: Domain.Notification, for receivers: [String]) {
         waiting.withLock {
-            $0.letters.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
+            $0.entries.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
         }
     }
 
@@ -185,13 +185,13 @@ final class DeferredMail: Sendable {
         guard failure.code != .rejected else { return }
         let number = waiting.withLock { waiting in
             waiting.count += 1
-            waiting.letters.append(Letter(number: waiting.count, notification: notification, receiver: receiver))
+            waiting.entries.append(Entry(number: waiting.count, notification: notification, receiver: receiver))
             return waiting.count
         }
         // The retry outlives the delivery, which has succeeded for the other recipients.
         Task {
             let outcome = await untilTaken(number, send)
-            waiting.withLock { $0.letters.removeAll { $0.number == number } }
+            waiting.withLock { $0.entries.removeAll { $0.number == number } }
             logger.notice("an e-mail that was put off", metadata: about.merging(["outcome": "\(outcome)"]) { $1 })
         }
     }
@@ -200,7 +200,7 @@ final class DeferredMail: Sendable {
         var reason = ""
         for failures in 1..<Self.retry.attempts {
             try? await time.sleep(until: time.now.instant + Self.retry.wait(afterFailures: failures))
-            let isWanted = waiting.withLock { $0.letters.contains { $0.number == number } }
+            let isWanted = waiting.withLock { $0.entries.contains { $0.number == number } }
             guard isWanted else { return "newer news followed" }
             do throws(PortError) {
                 try await send()

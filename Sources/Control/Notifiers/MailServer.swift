@@ -32,19 +32,19 @@ struct MailServer: Sendable {
         let limit = "\(timeout.components.seconds + 5)"
         process.arguments = ["--signal=KILL", limit, "curl", "--disable", "--silent", "--show-error", "--config", "-"]
         (process.standardInput, process.standardOutput, process.standardError) = (input, output, output)
-        let said: Data?
+        let transcript: Data?
         do {
             try process.run()
             // Other users of the host see the arguments of a program, but not its input.
             let settings = settings(from: sender, to: receiver, file)
             try input.fileHandleForWriting.write(contentsOf: Data(settings.utf8))
             try input.fileHandleForWriting.close()
-            said = try output.fileHandleForReading.readToEnd()
+            transcript = try output.fileHandleForReading.readToEnd()
         } catch {
             throw PortError(.unavailable, "curl cannot run: \(error.localizedDescription)")
         }
         process.waitUntilExit()
-        let conversation = Conversation(String(decoding: said ?? Data(), as: UTF8.self))
+        let conversation = Conversation(String(decoding: transcript ?? Data(), as: UTF8.self))
         return try refusal(process.terminationStatus, conversation, "the e-mail to \(receiver)")
     }
 
@@ -89,7 +89,7 @@ struct MailServer: Sendable {
     private func refusal(_ status: Int32, _ conversation: Conversation, _ matter: String) throws(PortError)
         -> PortError?
     {
-        let words = conversation.refusal?.text ?? conversation.complaint ?? "curl ends with status \(status)"
+        let words = conversation.refusal?.text ?? conversation.curlError ?? "curl ends with status \(status)"
         let message = "\(name) does not take \(matter): \(words)"
         switch (status, conversation.refusal?.code) {
         case (0, _): return nil
@@ -113,7 +113,7 @@ private struct Conversation {
     /// Whether the server asked for the message data and did not reply after that.
     let isUnanswered: Bool
     /// curl's own final error message.
-    let complaint: String?
+    let curlError: String?
 
     init(_ output: String) {
         let lines = output.split(whereSeparator: \.isNewline)
@@ -124,6 +124,6 @@ private struct Conversation {
         let last = answers.last { $0.code != 221 }
         refusal = last.flatMap { $0.code >= 400 ? $0 : nil }
         isUnanswered = last?.code == 354
-        complaint = lines.last { $0.hasPrefix("curl: ") }.map { String($0.prefix(200)) }
+        curlError = lines.last { $0.hasPrefix("curl: ") }.map { String($0.prefix(200)) }
     }
 }

@@ -52,7 +52,7 @@ struct MessagePost: Sendable {
         do throws(WebFailure) {
             answer = try await web.exchange(question, within: timeout)
             // The status code decides, even if the body does not arrive.
-            if answer.status == nil, let trouble = answer.trouble(within: timeout) { throw trouble }
+            if answer.status == nil, let failure = answer.trouble(within: timeout) { throw failure }
         } catch {
             throw error.mayHaveArrived
                 ? PortError(.outcomeUnknown, "\(url.origin) did not confirm \(matter): \(error.message)")

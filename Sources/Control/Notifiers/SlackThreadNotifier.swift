@@ -54,7 +54,7 @@ struct SlackThreadNotifier: Notifier {
         guard first?.metadata?.payload?.last != own else { return }
         var message = Message(channel: channel, SlackText(notification), subject: subject, last: own)
         guard let first else {
-            _ = try await ask("chat.postMessage", message)
+            _ = try await call("chat.postMessage", message)
             return
         }
         (message.thread, message.metadata) = (first.time, nil)
@@ -62,12 +62,12 @@ struct SlackThreadNotifier: Notifier {
         message.isShownOutside = notification.severity == .page
         let answer = "\(channel) \(first.time) \(own)"
         if !receipts.has(answer) {
-            _ = try await ask("chat.postMessage", message)
+            _ = try await call("chat.postMessage", message)
             receipts.add(answer)
         }
         var present = Message(channel: channel, SlackText(notification), subject: subject, last: own)
         present.time = first.time
-        do throws(PortError) { _ = try await ask("chat.update", present) } catch {
+        do throws(PortError) { _ = try await call("chat.update", present) } catch {
             // Slack lets only the authoring app edit a message, and some workspaces only for a limited time. The update
             // is in the thread anyway.
             guard error.code == .rejected else { throw error }
@@ -81,7 +81,7 @@ struct SlackThreadNotifier: Notifier {
         for _ in 0...(isUrgent ? 1 : Self.mostLaterBatches) {
             let history: Answer
             do throws(PortError) {
-                history = try await ask("conversations.history?channel=\(channel)&\(query)&include_all_metadata=true")
+                history = try await call("conversations.history?channel=\(channel)&\(query)&include_all_metadata=true")
             } catch {
                 guard isUrgent, error.code != .rejected else { throw error }
                 return nil
@@ -98,7 +98,7 @@ struct SlackThreadNotifier: Notifier {
     ///   - message: `nil` to read.
     /// - Returns: what Slack answers.
     /// - Throws: ``PortError`` with what to do, where Slack refuses.
-    private func ask(_ method: String, _ message: Message? = nil) async throws(PortError) -> Answer {
+    private func call(_ method: String, _ message: Message? = nil) async throws(PortError) -> Answer {
         guard let url = WebURL(post.url.text + method) else {
             throw PortError(.rejected, "\(post.url.origin) is no address")
         }

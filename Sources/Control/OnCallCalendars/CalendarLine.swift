@@ -75,11 +75,11 @@ struct CalendarLine {
 
 extension Substring.UnicodeScalarView {
     /// The positions of the character outside quotation marks.
-    fileprivate func unquoted(_ letter: Unicode.Scalar) -> [Index] {
+    fileprivate func unquoted(_ scalar: Unicode.Scalar) -> [Index] {
         var isQuoted = false
         return indices.filter { index in
             if self[index] == "\"" { isQuoted.toggle() }
-            return self[index] == letter && !isQuoted
+            return self[index] == scalar && !isQuoted
         }
     }
 }

@@ -21,7 +21,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     let controller: ControllerID
     private let executor: StoreExecutor
     private let feed: SnapshotFeed
-    private let room: StoreSpace
+    private let reserve: StoreSpace
     private var lock: DirectoryLock?
     private var connection: Connection
     /// The state that ends with the process.
@@ -37,13 +37,13 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     package init(_ directory: StoreDirectory, controller: ControllerID) throws(PortError) {
         try directory.create()
         let lock = try DirectoryLock(directory)
-        let room = StoreSpace(in: directory)
-        let connection = try Self.open(directory, of: controller, with: room)
+        let reserve = StoreSpace(in: directory)
+        let connection = try Self.open(directory, of: controller, with: reserve)
         self.directory = directory
         self.controller = controller
         self.lock = lock
         self.connection = .open(connection)
-        self.room = room
+        self.reserve = reserve
         executor = StoreExecutor()
         feed = SnapshotFeed(try connection.read { try SnapshotTables.load($0).snapshot })
     }
@@ -52,10 +52,10 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     private static func open(
         _ directory: StoreDirectory,
         of controller: ControllerID,
-        with room: StoreSpace
+        with reserve: StoreSpace
     ) throws(PortError) -> StoreConnection {
         do throws(PortError) { return try StoreConnection(directory, controller: controller) } catch {
-            guard error.code == .unavailable, room.use() else { throw error }
+            guard error.code == .unavailable, reserve.use() else { throw error }
             return try StoreConnection(directory, controller: controller)
         }
     }
@@ -91,10 +91,10 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     }
 
     /// A full disk must be detected beforehand, not when a failover is being recorded.
-    package nonisolated var upkeep: StoreUpkeep? { StoreUpkeep(failure: room.shortage) }
+    package nonisolated var upkeep: StoreUpkeep? { StoreUpkeep(failure: reserve.shortage) }
 
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
-        room.keep()
+        reserve.keep()
         return try change { state throws(StoreRefusal) in (try state.campaign(process), []) }
     }
 
@@ -170,7 +170,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     ) throws(PortError) -> Answer {
         let (publications, places) = (self.publications, self.places)
         let (answer, snapshot) = try attempt { connection throws(PortError) in
-            try connection.transact(makingRoom: room.use) { database in
+            try connection.transact(makingRoom: reserve.use) { database in
                 var state = try SnapshotTables.load(database)
                 state.snapshot.publications = publications
                 state.snapshot.places = places
@@ -195,7 +195,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
             return try operation(try open())
         } catch {
             switch error.code {
-            case .outcomeUnknown: doubt()
+            case .outcomeUnknown: markInDoubt()
             case .damaged: connection = .damaged(error)
             case .unavailable, .rejected, .conditionFailed: break
             }
@@ -221,7 +221,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
 
     /// Drops the connection, because SQLite's cached view of the file can no longer be trusted. It closes with the last
     /// reference, so a failure to close needs no handling here.
-    private func doubt() {
+    private func markInDoubt() {
         guard case .open(let open) = connection else { return }
         connection = .inDoubt
         try? open.close()

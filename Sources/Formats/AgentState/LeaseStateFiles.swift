@@ -149,7 +149,7 @@ final class HighestSeenFile: Sendable {
     }
 
     private func lock(_ path: String) throws(PortError) -> FileLock {
-        guard let lock = try FileLock.take(path, .exclusive, within: Self.longestGoodbye) else {
+        guard let lock = try FileLock.take(path, .exclusive, within: Self.predecessorExitTimeout) else {
             throw PortError(.unavailable, "another agent uses \(directories.runtime): stop it first")
         }
         return lock
@@ -163,7 +163,7 @@ final class HighestSeenFile: Sendable {
     }
 
     /// A killed predecessor may need a moment to exit.
-    private static let longestGoodbye = Duration.seconds(1)
+    private static let predecessorExitTimeout = Duration.seconds(1)
 }
 
 extension PortError {

@@ -137,10 +137,10 @@ extension SetupFinding {
         // Some file systems have no limit, and say so with zeros.
         guard statvfs(directory, &status) == 0, status.f_blocks > 0 else { return false }
         let free = geteuid() == 0 ? status.f_bfree : status.f_bavail
-        return free * status.f_frsize < smallestRoom || status.f_files > 0 && status.f_ffree == 0
+        return free * status.f_frsize < minimumFreeSpace || status.f_files > 0 && status.f_ffree == 0
     }
 
-    private static var smallestRoom: UInt { 65_536 }
+    private static var minimumFreeSpace: UInt { 65_536 }
 }
 
 extension CertificateFiles {

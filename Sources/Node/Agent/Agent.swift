@@ -22,7 +22,7 @@ package actor Agent {
     /// fed.
     private var closingSince: [ApplicationID: Instant] = [:]
     /// Since when re-closing has been failing, for closed fences that were found open.
-    private var doubtfulSince: [ApplicationID: Instant] = [:]
+    private var recloseFailingSince: [ApplicationID: Instant] = [:]
 
     private enum Work: Sendable {
         case check(AgentMachine.CheckKey, AssignedCheck)
@@ -66,9 +66,9 @@ package actor Agent {
                 group.addTask { try await self.workAt(fence) }
             }
             group.addTask { try await self.workUnguarded() }
-            group.addTask { await self.hearControllers() }
+            group.addTask { await self.receiveControllerEvents() }
             group.addTask { await self.carryOutWork() }
-            group.addTask { try await self.keepTime() }
+            group.addTask { try await self.runTicks() }
             group.addTask { try await self.workAtNewFences() }
             _ = try await group.next()
             group.cancelAll()
@@ -114,7 +114,7 @@ package actor Agent {
         )
     }
 
-    private func hearControllers() async {
+    private func receiveControllerEvents() async {
         for await event in ports.link.events {
             switch event {
             case .connected(let controller):
@@ -134,7 +134,7 @@ package actor Agent {
         }
     }
 
-    private func keepTime() async throws {
+    private func runTicks() async throws {
         // Systemd must know that the agent is ready before the first lease is written: until then, no watchdog watches
         // it.
         ports.supervisor.ready()
@@ -153,17 +153,17 @@ package actor Agent {
     }
 
     private func isClosingOverdue(at now: Instant) -> Bool {
-        guard !closingSince.isEmpty || !doubtfulSince.isEmpty else { return false }
+        guard !closingSince.isEmpty || !recloseFailingSince.isEmpty else { return false }
         return ports.fences.filter { !$0.closesByDeadline }.map(\.description).contains { fence in
             let isOverdue = closingSince[fence.application].map { $0 + fence.bound < now } ?? false
-            let isInDoubt = doubtfulSince[fence.application].map { $0 + Self.longestDoubt < now } ?? false
+            let isInDoubt = recloseFailingSince[fence.application].map { $0 + Self.recloseTimeout < now } ?? false
             return isOverdue || isInDoubt
         }
     }
 
     /// On a busy host, closing a fence again may fail for a moment. If it fails for longer than this, the supervisor
     /// ends this process and closes the fence in its place.
-    private static var longestDoubt: Duration { .seconds(10) }
+    private static var recloseTimeout: Duration { .seconds(10) }
 
     private static var shortestWait: Duration { .milliseconds(5) }
     /// A jump of the wall clock is noticed within this time.
@@ -198,10 +198,10 @@ package actor Agent {
         case .saveLeaseForSuccessor(.some, let application), .open(let application, _),
             .sendAfterFence(let application, _, _):
             memoryQueue(of: application).add(effect)
-        case .carryOut(let order): memoryQueue(of: order.application).add(effect)
+        case .carryOut(let command): memoryQueue(of: command.application).add(effect)
         case .close(let application):
             closingSince[application] = closingSince[application] ?? ports.time.now.instant
-            doubtfulSince[application] = nil
+            recloseFailingSince[application] = nil
             guarded[application]?.renewal = nil
             guarded[application]?.fence.add(effect)
         case .closeAgain(let application), .saveLeaseForSuccessor(nil, let application):
@@ -239,14 +239,14 @@ package actor Agent {
             let result = await aside { [checks = ports.checks] in await checks.run(check) }
             // This changes no lease, so the status stays as it is.
             feed(.checkEnded(key, result), at: ports.time.now.instant)
-        case .hook(let order):
+        case .hook(let command):
             // Another epoch may have begun while it waited.
-            if let refusal = machine.refusal(of: order) {
-                return handle(.hookEnded(HookStatus(key: order.key, state: .refused(refusal))))
+            if let refusal = machine.refusal(of: command) {
+                return handle(.hookEnded(HookStatus(key: command.key, state: .refused(refusal))))
             }
             let printed = WorkQueue<HookOutput>()
             async let printing: Void = passOn(printed)
-            let status = await aside { [hooks = ports.hooks] in await hooks.carryOut(order) { printed.add($0) } }
+            let status = await aside { [hooks = ports.hooks] in await hooks.carryOut(command) { printed.add($0) } }
             printed.finish()
             await printing
             handle(.hookEnded(status))
@@ -274,14 +274,14 @@ package actor Agent {
         let application = fence.description.application
         guard let lanes = guarded[application] else { return }
         async let storing: Void = store(lanes.memory, for: application)
-        for await order in lanes.fence.items { await carryOut(order, at: fence, of: application) }
+        for await command in lanes.fence.items { await carryOut(command, at: fence, of: application) }
         try await storing
     }
 
-    private func carryOut(_ order: AgentMachine.Effect, at fence: any Fence, of application: ApplicationID) async {
-        switch order {
+    private func carryOut(_ command: AgentMachine.Effect, at fence: any Fence, of application: ApplicationID) async {
+        switch command {
         case .close: await fence.close()
-        case .saveLeaseForSuccessor: memoryQueue(of: application).add(order)
+        case .saveLeaseForSuccessor: memoryQueue(of: application).add(command)
         case .closeAgain: await closeAgain(fence)
         case .open(_, let end):
             // An open that was queued before the fence had to close is obsolete.
@@ -300,26 +300,26 @@ package actor Agent {
         }
     }
 
-    private func store(_ orders: WorkQueue<AgentMachine.Effect>, for application: ApplicationID) async throws {
+    private func store(_ commands: WorkQueue<AgentMachine.Effect>, for application: ApplicationID) async throws {
         var writes = PendingWrites(memory: ports.memory)
         var epoch = machine.guardians[application]?.highestEpoch
-        for await order in orders.items {
-            switch order {
+        for await command in commands.items {
+            switch command {
             case .remember(let seen):
-                await writes.add(order)
+                await writes.add(command)
                 epoch = seen.epoch
             case .saveLeaseForSuccessor(let lease, _):
-                await writes.add(order)
+                await writes.add(command)
                 if lease == nil { try await reportClosed(application, writes: &writes) }
             case .open:
                 guard mayGoOn(application, ifStored: await writes.areDone(), epoch, writes) else { break }
-                guarded[application]?.fence.add(order)
+                guarded[application]?.fence.add(command)
             // If the stored lease cannot be renewed, the fence still stays open: a successor of this process then
             // merely finds a lease that expires earlier.
             case .extend(_, let end):
                 guard mayGoOn(application, ifStored: await writes.areEpochsRemembered(), epoch, writes) else { break }
                 renew(application, until: end)
-            case .sendAfterFence: guarded[application]?.fence.add(order)
+            case .sendAfterFence: guarded[application]?.fence.add(command)
             case .carryOut(let hook): await start(hook, writes: &writes)
             case .close, .closeAgain, .run, .send, .stopHook: break
             }
@@ -331,14 +331,14 @@ package actor Agent {
         let application = fence.description.application
         let found = closingSince[application] == nil ? await fence.closeAgain() : .wasClosed
         switch found {
-        case .wasClosed: doubtfulSince[application] = nil
+        case .wasClosed: recloseFailingSince[application] = nil
         case .wasOpen:
-            doubtfulSince[application] = nil
+            recloseFailingSince[application] = nil
             logger.critical(
                 "the closed fence was found open and is closed again: find out who opened it, writes were possible",
                 metadata: ["application": "\(application)"]
             )
-        case .failed: doubtfulSince[application] = doubtfulSince[application] ?? ports.time.now.instant
+        case .failed: recloseFailingSince[application] = recloseFailingSince[application] ?? ports.time.now.instant
         }
         handle(.fenceClosedAgain(application, found))
     }
@@ -366,11 +366,11 @@ package actor Agent {
     /// The fence counts as closed once no successor of this process can find a lease to open it with: controllers then let another
     /// region write (safety contract, 3.1 rule 3). Epochs that are not on disk yet change nothing about that.
     private func reportClosed(_ application: ApplicationID, writes: inout PendingWrites) async throws {
-        var toldAt: Instant?
+        var loggedAt: Instant?
         while await !writes.areLeasesLeft() {
             let now = ports.time.now.instant
-            if toldAt.map({ $0 + Self.betweenComplaints <= now }) ?? true {
-                toldAt = now
+            if loggedAt.map({ $0 + Self.errorLogInterval <= now }) ?? true {
+                loggedAt = now
                 logger.error(
                     "the fence is closed, but controllers must not be told: the old lease cannot be removed",
                     metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
@@ -385,9 +385,9 @@ package actor Agent {
 
     private func workUnguarded() async throws {
         var writes = PendingWrites(memory: ports.memory)
-        for await order in unguarded.items {
-            switch order {
-            case .remember: await writes.add(order)
+        for await command in unguarded.items {
+            switch command {
+            case .remember: await writes.add(command)
             case .carryOut(let hook): await start(hook, writes: &writes)
             case .stopHook(let key): await ports.hooks.stop(key)
             case .saveLeaseForSuccessor, .close, .closeAgain, .open, .extend, .sendAfterFence, .run, .send: break
@@ -404,23 +404,23 @@ package actor Agent {
         running.add(.hook(hook))
     }
 
-    private static var betweenComplaints: Duration { .seconds(10) }
+    private static var errorLogInterval: Duration { .seconds(10) }
 }
 
 extension LeaseHolderStatus {
-    fileprivate init(_ guardian: LeaseHolder, at now: Instant) {
-        let leaseEnd = guardian.leaseEnd(at: now)
+    fileprivate init(_ holder: LeaseHolder, at now: Instant) {
+        let leaseEnd = holder.leaseEnd(at: now)
         self.init(
-            application: guardian.application,
-            epoch: guardian.highestEpoch,
-            isFenced: !guardian.fenceState.allowsWrites || leaseEnd != nil && guardian.openUntil(at: now) == nil,
+            application: holder.application,
+            epoch: holder.highestEpoch,
+            isFenced: !holder.fenceState.allowsWrites || leaseEnd != nil && holder.openUntil(at: now) == nil,
             leaseEnd: leaseEnd,
-            activeUntil: guardian.isActive(at: now) ? guardian.openUntil(at: now) : nil,
-            margin: guardian.margin(at: now),
-            timesFoundOpen: guardian.timesFoundOpen
+            activeUntil: holder.isActive(at: now) ? holder.openUntil(at: now) : nil,
+            margin: holder.margin(at: now),
+            timesFoundOpen: holder.timesFoundOpen
         )
-        fencedSince = guardian.fenceState.fencedSince
-        isDeposed = guardian.assignment.map { $0.region != guardian.region } ?? false
-        unplannedClosings = guardian.unplannedClosings
+        fencedSince = holder.fenceState.fencedSince
+        isDeposed = holder.assignment.map { $0.region != holder.region } ?? false
+        unplannedClosings = holder.unplannedClosings
     }
 }

@@ -13,8 +13,8 @@ struct PendingWrites: Sendable {
 
     init(memory: any LeaseStateStore) { self.memory = memory }
 
-    mutating func add(_ order: AgentMachine.Effect) async {
-        switch order {
+    mutating func add(_ effect: AgentMachine.Effect) async {
+        switch effect {
         case .remember(let newer): seen[newer.application] = newer
         case .saveLeaseForSuccessor(let lease, let application): pendingLeases[application] = .some(lease)
         case .run, .send, .close, .closeAgain, .open, .extend, .sendAfterFence, .carryOut, .stopHook: return

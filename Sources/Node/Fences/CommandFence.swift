@@ -25,7 +25,7 @@ package actor CommandFence: Fence {
     private var closesAtWork = 0
     private var isOpen = false
     /// The running command that opens or extends.
-    private var lifting: CommandRun?
+    private var openingCommand: CommandRun?
     /// Commands to open or extend that were killed but still exist.
     private var stragglers: [CommandRun] = []
 
@@ -73,7 +73,7 @@ package actor CommandFence: Fence {
         closesAtWork += 1
         defer { closesAtWork -= 1 }
         isOpen = false
-        await endLifting()
+        await killOpeningCommand()
         let (end, lastWords) = await command(commands.close, "close").runQuietly()
         if end != .exited(0) {
             report("The command that closes the fence failed", end.summary(with: lastWords))
@@ -84,15 +84,15 @@ package actor CommandFence: Fence {
     }
 
     package func open(until deadline: Instant) async -> Bool {
-        await lift(commands.open, "open", until: deadline)
+        await runOpeningCommand(commands.open, "open", until: deadline)
     }
 
     /// Runs the extending command, if there is one. A deadline that comes while a command runs is skipped; the next one
     /// is passed on.
     package func extend(until deadline: Instant) async -> Renewal {
         guard isOpen, clock.instant < deadline else { return .failed }
-        guard let extend = definition.extend, lifting == nil else { return .inTime }
-        return await lift(extend.words, "extend", until: deadline) ? .inTime : .failed
+        guard let extend = definition.extend, openingCommand == nil else { return .inTime }
+        return await runOpeningCommand(extend.words, "extend", until: deadline) ? .inTime : .failed
     }
 
     package nonisolated var closesAgainEvery: Duration { Self.usualClosesAgainEvery }
@@ -102,7 +102,7 @@ package actor CommandFence: Fence {
     ///
     /// - Returns: never that it was open: an exit code does not reveal the previous state.
     package func closeAgain() async -> ClosedAgain {
-        guard closesAtWork == 0, lifting == nil else { return .wasClosed }
+        guard closesAtWork == 0, openingCommand == nil else { return .wasClosed }
         closesAtWork += 1
         defer { closesAtWork -= 1 }
         isOpen = false
@@ -113,14 +113,14 @@ package actor CommandFence: Fence {
         return await tryHardStop() ? .wasClosed : .failed
     }
 
-    private func lift(_ argv: [String], _ purpose: String, until deadline: Instant) async -> Bool {
+    private func runOpeningCommand(_ argv: [String], _ purpose: String, until deadline: Instant) async -> Bool {
         let rest = clock.instant.duration(to: deadline)
-        guard closesAtWork == 0, lifting == nil, rest > .zero else { return false }
+        guard closesAtWork == 0, openingCommand == nil, rest > .zero else { return false }
         let closingsBefore = closings
         let run = command(argv, purpose, ["HOLDFAST_LEASE_DEADLINE_MS": String(rest.wholeMilliseconds)])
-        lifting = run
+        openingCommand = run
         let (end, lastWords) = await run.runQuietly()
-        lifting = nil
+        openingCommand = nil
         if !run.isGone { stragglers.append(run) }
         guard closings == closingsBefore else { return false }
         if end == .exited(0), clock.instant < deadline {
@@ -134,9 +134,9 @@ package actor CommandFence: Fence {
     }
 
     /// Kills a command that would open the closing fence, and waits until it is gone or counted as a straggler.
-    private func endLifting() async {
-        lifting?.stop()
-        while lifting != nil { await DedicatedThread.pause(Self.pauseForKill) }
+    private func killOpeningCommand() async {
+        openingCommand?.stop()
+        while openingCommand != nil { await DedicatedThread.pause(Self.pauseForKill) }
     }
 
     private func stopHard() async {
@@ -144,13 +144,13 @@ package actor CommandFence: Fence {
     }
 
     private func tryHardStop() async -> Bool {
-        let order = HardStopRequest(
+        let request = HardStopRequest(
             stop: hardStop,
             user: definition.user,
             environment: environment("hard-stop"),
             limits: hardStopLimits
         )
-        switch await order.carryOut() {
+        switch await request.carryOut() {
         case .success:
             log.error("The hard stop has ended all writes", metadata: ["application": "\(application)"])
             return true

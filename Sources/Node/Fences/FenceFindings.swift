@@ -32,8 +32,10 @@ extension FenceDefinition {
     /// What a fence in a database does not cover.
     private func gaps(of application: ApplicationID, at key: String) async -> [SetupFinding] {
         guard let text = try? connectionString(for: application) else { return [] }
-        let sight = await DedicatedThread.run { () -> TableFenceSetup.Sight? in try? TableFenceSetup(at: text).look() }
-        return (sight?.gaps ?? []).map { .warning("\(key): \($0)") }
+        let inspection = await DedicatedThread.run { () -> TableFenceSetup.Sight? in
+            try? TableFenceSetup(at: text).look()
+        }
+        return (inspection?.gaps ?? []).map { .warning("\(key): \($0)") }
     }
 }
 

@@ -80,11 +80,12 @@ package final class LayeredFence: Fence {
         return [.failed, .afterLapse].first(where: all.contains) ?? .inTime
     }
 
-    private func ofTables<Value: Sendable>(_ order: @escaping @Sendable (PostgresFence) async -> Value) async -> [Value]
+    private func ofTables<Value: Sendable>(_ operation: @escaping @Sendable (PostgresFence) async -> Value) async
+        -> [Value]
     {
         let fences = tables.withLock { Array($0.values) }
         return await withTaskGroup { group in
-            for fence in fences { group.addTask { await order(fence) } }
+            for fence in fences { group.addTask { await operation(fence) } }
             return await group.reduce(into: []) { $0.append($1) }
         }
     }

@@ -80,7 +80,7 @@ package actor NFTablesFence: Fence {
             failures += 1
             if failures == Self.failuresOfDefect {
                 kernel.defect.withLock { $0 = "the kernel does not install it: \(failure)" }
-                complain(of: failure.description)
+                logFailure(of: failure.description)
             }
             await filter.pause(Self.pauseBetweenTries)
         }
@@ -94,7 +94,7 @@ package actor NFTablesFence: Fence {
         switch await cut() {
         case .success(let wasClosed): return wasClosed == false ? .wasOpen : .wasClosed
         case .failure(let failure):
-            complain(of: failure.description)
+            logFailure(of: failure.description)
             return .failed
         }
     }
@@ -134,7 +134,7 @@ package actor NFTablesFence: Fence {
             await filter.pause(PacketFilter.tick)
             guard closings == closingsBefore else { return .failed }
         }
-        complain(of: reason)
+        logFailure(of: reason)
         await close()
         return .failed
     }
@@ -169,7 +169,7 @@ package actor NFTablesFence: Fence {
         return failure
     }
 
-    private func complain(of reason: String) {
+    private func logFailure(of reason: String) {
         log.error(
             "The packet filter did not take a change of the fence",
             metadata: ["application": "\(ruleset.application)", "reason": "\(reason)"]

@@ -45,7 +45,7 @@ package actor PostgresFence: Fence {
     private var deliveredUntil = Instant.boot
     /// The server that has permitted it; `nil` for a standby.
     private var deliveredTo: Int64?
-    private var isInTrouble = false
+    private var isFailing = false
     private var addressCheckedAt = Instant.boot
     /// The writes that it does not cover, and when that result expires.
     private var uncovered: (writes: [String], until: Instant)?
@@ -121,7 +121,7 @@ package actor PostgresFence: Fence {
 
     /// Tries to close the fence, and returns whether writes are now impossible.
     private func isClosed() async -> Bool {
-        let answer = await orderToClose()
+        let answer = await requestClose()
         guard let deadline = lastDeadline else { return true }
         let hasEnded = clock.instant >= deadline
         switch answer {
@@ -132,18 +132,18 @@ package actor PostgresFence: Fence {
         }
     }
 
-    private func orderToClose() async -> Result<TableFence.Answer, PostgresFailure> {
+    private func requestClose() async -> Result<TableFence.Answer, PostgresFailure> {
         let closed = lastClosed
-        return await order { (tables, limit) throws(PostgresFailure) in try tables.close(closed, within: limit) }
+        return await request { (tables, limit) throws(PostgresFailure) in try tables.close(closed, within: limit) }
     }
 
     package func open(until deadline: Instant) async -> Bool { await permit(until: deadline) != .failed }
 
     package func extend(until deadline: Instant) async -> Renewal {
-        let asker = holder
+        let requester = holder
         let renewal = await permit(until: deadline)
         guard renewal != .failed, await hasFollowedAddress() else { return renewal }
-        return holder == asker ? await permit(until: deadline) : .failed
+        return holder == requester ? await permit(until: deadline) : .failed
     }
 
     /// Whether the address now points to another primary, as after a failover within the region. The old one is then
@@ -171,13 +171,13 @@ package actor PostgresFence: Fence {
     /// A server that was unreachable earlier may still have the permission from the installation. Permissions of the
     /// region's other agents are kept.
     package func closeAgain() async -> ClosedAgain {
-        _ = await orderToClose()
+        _ = await requestClose()
         return .wasClosed
     }
 
     /// Finds out whether the fence can be used, so that its description says so.
     func look() async {
-        _ = await order { (tables, limit) throws(PostgresFailure) in try tables.look(within: limit) }
+        _ = await request { (tables, limit) throws(PostgresFailure) in try tables.look(within: limit) }
     }
 
     // MARK: Coverage
@@ -200,20 +200,20 @@ package actor PostgresFence: Fence {
     /// - Returns: whether this fence lets writes through. An unresponsive server or a standby accepts none, but they
     ///   may at any moment, under this lease.
     private func permit(until leaseEnd: Instant) async -> Renewal {
-        let (asker, deadline) = (holder, leaseEnd - (lead ?? .zero))
-        if reading.map({ clock.instant - $0.at > Self.longestTrustInReading }) ?? false { reading = nil }
+        let (requester, deadline) = (holder, leaseEnd - (lead ?? .zero))
+        if reading.map({ clock.instant - $0.at > Self.maximumReadingAge }) ?? false { reading = nil }
         if reading == nil { await look() }
-        while let asked = reading {
+        while let sample = reading {
             lastDeadline = max(lastDeadline ?? deadline, deadline)
-            let end = asked.server + asked.at.duration(to: deadline).wholeMilliseconds
-            let answer = await order { (tables, limit) throws(PostgresFailure) in
-                try tables.permit(asker, until: end, within: limit)
+            let end = sample.server + sample.at.duration(to: deadline).wholeMilliseconds
+            let answer = await request { (tables, limit) throws(PostgresFailure) in
+                try tables.permit(requester, until: end, within: limit)
             }
             permitters.insert((try? answer.get())?.server)
-            guard holder == asker, clock.instant < leaseEnd else { return .failed }
+            guard holder == requester, clock.instant < leaseEnd else { return .failed }
             guard case .success(let answer) = answer else { break }
             // Another server has another clock.
-            guard answer.server == asked.source else { continue }
+            guard answer.server == sample.source else { continue }
             let hasLapsed = deliveredTo == answer.server && !answer.wasPermitted
             (deliveredUntil, deliveredTo) = (deadline, answer.result == .done ? answer.server : nil)
             return answer.result == .refused ? .failed : hasLapsed ? .afterLapse : .inTime
@@ -223,7 +223,7 @@ package actor PostgresFence: Fence {
 
     private var isOpenWithoutAnswer: Bool { clock.instant < deliveredUntil || defect.withLock { $0 } == nil }
 
-    private func order(
+    private func request(
         _ work: @escaping @Sendable (TableFence, Duration) throws(PostgresFailure) -> TableFence.Answer
     ) async -> Result<TableFence.Answer, PostgresFailure> {
         let (tables, limit) = (tables, limit)
@@ -251,8 +251,8 @@ package actor PostgresFence: Fence {
         case .some(let failure) where failure.isOurs: defect.withLock { $0 = failure.message }
         case .some: if lead != nil { defect.withLock { $0 = nil } }
         }
-        guard isInTrouble != (failure != nil) else { return }
-        isInTrouble = failure != nil
+        guard isFailing != (failure != nil) else { return }
+        isFailing = failure != nil
         if let failure {
             log.error(
                 "The database does not take the orders of its fence; what is permitted ends with the lease",
@@ -266,7 +266,7 @@ package actor PostgresFence: Fence {
     /// Smaller values are reserved.
     private static var newHolder: Int64 { .random(in: 1_000...Int64.max) }
     /// Within this time, two clocks drift apart by less than the bound allows for.
-    private static let longestTrustInReading = Duration.seconds(20)
+    private static let maximumReadingAge = Duration.seconds(20)
     private static let addressCheckEvery = Duration.seconds(5)
     private static let pauseBetweenTries = Duration.milliseconds(250)
 }

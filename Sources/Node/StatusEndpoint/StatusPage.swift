@@ -29,12 +29,12 @@ struct StatusPage {
     /// that hangs does not keep reporting active.
     private func active(_ name: String?, at now: Instant) -> Answer {
         let guardians = status?.guardians ?? []
-        guard let guardian = name == nil ? guardians.first : guardians.first(where: { $0.application.rawValue == name })
+        guard let holder = name == nil ? guardians.first : guardians.first(where: { $0.application.rawValue == name })
         else { return Answer(status: 503, body: "no application of that name is guarded here\n") }
         guard name != nil || guardians.count == 1 else {
             return Answer(status: 503, body: "several applications are guarded here: ask /active/APPLICATION\n")
         }
-        return guardian.isActive(at: now)
+        return holder.isActive(at: now)
             ? Answer(status: 200, body: "active\n") : Answer(status: 503, body: "not active\n")
     }
 
@@ -56,7 +56,7 @@ struct StatusPage {
 
     private func metrics(at now: Instant) -> Answer {
         var metrics = Metrics()
-        for guardian in status?.guardians ?? [] { guardian.measure(in: &metrics, at: now) }
+        for holder in status?.guardians ?? [] { holder.measure(in: &metrics, at: now) }
         metrics.gauge(
             "agent_status_age_seconds",
             "How long ago the agent's loop ran.",
@@ -160,16 +160,16 @@ struct LeaseDetails: Encodable {
     init(_ status: AgentStatus, at now: Instant) {
         agent = status.agent
         region = status.region
-        applications = status.guardians.map { guardian in
+        applications = status.guardians.map { holder in
             Application(
-                application: guardian.application,
-                epoch: guardian.epoch.rawValue,
-                active: guardian.isActive(at: now),
-                fenced: guardian.isFenced,
-                leaseRemainingMilliseconds: guardian.leaseRemaining(at: now)?.wholeMilliseconds,
-                margin: guardian.margin,
-                timesFoundOpen: guardian.timesFoundOpen,
-                unplannedClosings: guardian.unplannedClosings
+                application: holder.application,
+                epoch: holder.epoch.rawValue,
+                active: holder.isActive(at: now),
+                fenced: holder.isFenced,
+                leaseRemainingMilliseconds: holder.leaseRemaining(at: now)?.wholeMilliseconds,
+                margin: holder.margin,
+                timesFoundOpen: holder.timesFoundOpen,
+                unplannedClosings: holder.unplannedClosings
             )
         }
     }

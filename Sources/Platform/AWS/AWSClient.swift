@@ -63,7 +63,7 @@ package struct AWSClient: Sendable {
         var pause = Duration.milliseconds(200)
         while true {
             do throws(AWSFailure) {
-                let answer = try await askOnce(request, longest, within: limit, until: deadline)
+                let answer = try await requestOnce(request, longest, within: limit, until: deadline)
                 guard let status = answer.status, (200...299).contains(status) else {
                     let failure = refusal(answer)
                     if failure.isOurs { credentials.giveBack() }
@@ -112,7 +112,7 @@ package struct AWSClient: Sendable {
         }
     }
 
-    private func askOnce(
+    private func requestOnce(
         _ request: AWSRequest,
         _ longest: Int,
         within limit: Duration,

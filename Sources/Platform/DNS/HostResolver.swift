@@ -34,7 +34,7 @@ package final class HostResolver: Sendable {
         var addresses: [SocketAddress] = []
         var answeredAt = ContinuousClock.now
         /// Since when a lookup runs; `nil` while none does.
-        var askedSince: ContinuousClock.Instant?
+        var pendingSince: ContinuousClock.Instant?
         var waiting: [EventLoopPromise<[SocketAddress]>] = []
         /// Why the running lookup is slow, if known.
         var complaint: String?
@@ -87,9 +87,9 @@ package final class HostResolver: Sendable {
         let answer = loop.makePromise(of: [SocketAddress].self)
         let now = ContinuousClock.now
         let (since, isNew, canWait) = names.withLock { names in
-            let since = names[host]?.askedSince
+            let since = names[host]?.pendingSince
             names[host, default: Name()].waiting.append(answer)
-            names[host]?.askedSince = since ?? now
+            names[host]?.pendingSince = since ?? now
             return (since ?? now, since == nil, !remembered(names[host], at: now).isEmpty)
         }
         if isNew {
@@ -98,7 +98,7 @@ package final class HostResolver: Sendable {
             if !DedicatedThread.startAtOnce(work) { DedicatedThread.start(work) }
         }
         if isNew, !canWait {
-            loop.scheduleTask(in: TimeAmount(Self.usualWait)) { self.findComplaint(about: host, since) }
+            loop.scheduleTask(in: TimeAmount(Self.usualWait)) { self.diagnoseDelay(about: host, since) }
         }
         let wait = canWait ? since + patience - now : limit
         let timer = loop.scheduleTask(in: TimeAmount(max(wait, .zero))) { self.stopWaiting(answer, for: host) }
@@ -138,11 +138,11 @@ package final class HostResolver: Sendable {
     }
 
     /// Diagnoses why the lookup that began at that time is slow.
-    private func findComplaint(about host: String, _ since: ContinuousClock.Instant) {
-        guard names.withLock({ $0[host]?.askedSince == since }) else { return }
+    private func diagnoseDelay(about host: String, _ since: ContinuousClock.Instant) {
+        guard names.withLock({ $0[host]?.pendingSince == since }) else { return }
         DedicatedThread.start { [self] in
             let complaint = nameServers.complaint
-            names.withLock { if $0[host]?.askedSince == since { $0[host]?.complaint = complaint } }
+            names.withLock { if $0[host]?.pendingSince == since { $0[host]?.complaint = complaint } }
         }
     }
 
@@ -174,7 +174,7 @@ package final class HostResolver: Sendable {
     /// Names that are being looked up stay: somebody waits for them.
     private static func forgetOldest(in names: inout [String: Name]) {
         guard names.count > mostNames else { return }
-        let idle = names.filter { $0.value.askedSince == nil }
+        let idle = names.filter { $0.value.pendingSince == nil }
         if let oldest = idle.min(by: { $0.value.answeredAt < $1.value.answeredAt }) { names[oldest.key] = nil }
     }
 }

@@ -10,7 +10,7 @@ package struct SystemNameServers: Sendable {
     /// The system resolver ignores any more.
     private static let most = 3
     /// A healthy server responds immediately, since the query needs no recursion.
-    private static let patience = Duration.milliseconds(500)
+    private static let timeout = Duration.milliseconds(500)
 
     package init(file: String = "/etc/resolv.conf") { self.file = file }
 
@@ -40,11 +40,11 @@ package struct SystemNameServers: Sendable {
     /// Queries all servers in parallel for the name servers of the root, which each answers in some way.
     private static func silent(of servers: [SocketAddress]) -> [String] {
         guard let question = try? DNSMessage(.query, DNSQuestion(name: .root, type: .ns)).encoded() else { return [] }
-        var sockets = servers.map { pollfd(fd: ask(question, at: $0), events: Int16(POLLIN), revents: 0) }
+        var sockets = servers.map { pollfd(fd: sendQuery(question, at: $0), events: Int16(POLLIN), revents: 0) }
         let opened = sockets.map(\.fd)
         defer { for descriptor in opened where descriptor >= 0 { close(descriptor) } }
         var hasAnswered = [Bool](repeating: false, count: servers.count)
-        let end = ContinuousClock.now + patience
+        let end = ContinuousClock.now + timeout
         while sockets.contains(where: { $0.fd >= 0 }), end > .now {
             poll(&sockets, nfds_t(sockets.count), Int32(clamping: (end - .now).wholeMilliseconds + 1))
             for index in sockets.indices where sockets[index].revents != 0 {
@@ -58,7 +58,7 @@ package struct SystemNameServers: Sendable {
     }
 
     /// - Returns: the socket for the answer; negative where there is no way to the server.
-    private static func ask(_ question: [UInt8], at server: SocketAddress) -> Int32 {
+    private static func sendQuery(_ question: [UInt8], at server: SocketAddress) -> Int32 {
         let descriptor = socket(server.protocol.rawValue, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         let isSent =
             server.withSockAddr { connect(descriptor, $0, socklen_t($1)) } == 0

@@ -85,7 +85,7 @@ struct ProbeRecord {
 
     /// Compares the response with the expected one.
     func judge(_ answer: WebAnswer, by request: WebRequest) -> Observation {
-        if let trouble = answer.trouble(within: request.timeout) { return observation(of: trouble) }
+        if let failure = answer.trouble(within: request.timeout) { return observation(of: failure) }
         guard let status = answer.status else { return observation(.failed, "no answer") }
         let isExpected = request.statuses.isEmpty ? (200...299).contains(status) : request.statuses.contains(status)
         guard isExpected else {
@@ -104,8 +104,8 @@ struct ProbeRecord {
     }
 
     /// A failure that says nothing about the server counts as not run.
-    func observation(of trouble: WebFailure) -> Observation {
-        observation(trouble.isOurs ? .notRun : .failed, trouble.message)
+    func observation(of failure: WebFailure) -> Observation {
+        observation(failure.isOurs ? .notRun : .failed, failure.message)
     }
 }
 

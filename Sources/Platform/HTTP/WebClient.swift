@@ -80,7 +80,7 @@ package final class WebClient: Sendable {
     /// - Throws: why there is none within the limit.
     package func ask(_ question: Question, within limit: Duration) async throws(WebFailure) -> WebAnswer {
         let answer = try await exchange(question, within: limit)
-        if let trouble = answer.trouble(within: limit) { throw trouble }
+        if let failure = answer.trouble(within: limit) { throw failure }
         return answer
     }
 
@@ -130,9 +130,9 @@ package final class WebClient: Sendable {
             answer.status = head.status
             answer.headers = head.headers
             while !answer.isCut, let bytes = try await link.next() {
-                let room = question.longestBody - answer.body.count
-                answer.body += bytes.readableBytesView.prefix(room)
-                answer.isCut = bytes.readableBytes > room
+                let capacity = question.longestBody - answer.body.count
+                answer.body += bytes.readableBytesView.prefix(capacity)
+                answer.isCut = bytes.readableBytes > capacity
             }
         } catch {
             answer.failure = error
@@ -209,11 +209,11 @@ struct Call {
 
     var head: HTTPRequestHead {
         // A proxy gets the whole URL, unless it only forwards bytes (RFC 9112, 3.2.2).
-        let isToldToProxy = proxy != nil && !url.isEncrypted
+        let usesAbsoluteForm = proxy != nil && !url.isEncrypted
         var head = HTTPRequestHead(
             version: .http1_1,
             method: HTTPMethod(rawValue: question.method.rawValue),
-            uri: isToldToProxy ? "http://\(url.authority)\(url.target)" : url.target
+            uri: usesAbsoluteForm ? "http://\(url.authority)\(url.target)" : url.target
         )
         head.headers = [
             "host": url.authority, "user-agent": "holdfast", "accept": "*/*", "accept-encoding": "identity",
@@ -222,7 +222,7 @@ struct Call {
         if ![.GET, .HEAD].contains(question.method) {
             head.headers.add(name: "content-length", value: "\(question.body.count)")
         }
-        if isToldToProxy, let authorization = proxy?.authorization {
+        if usesAbsoluteForm, let authorization = proxy?.authorization {
             head.headers.add(name: "proxy-authorization", value: authorization)
         }
         for header in question.headers { head.headers.remove(name: header.name) }

@@ -164,13 +164,13 @@ final class KeptLinks: Sendable {
     func take(back link: WebLink) async {
         guard link.place.isKept, await link.isReusable() else { return link.close() }
         await link.limit(Self.longestRest)
-        let hasRoom = links.withLock { links in
+        let hasCapacity = links.withLock { links in
             let others = links[link.place, default: []].filter(\.channel.isActive)
             guard others.count < Self.most else { return false }
             links[link.place] = others + [link]
             return true
         }
-        if !hasRoom { link.close() }
+        if !hasCapacity { link.close() }
     }
 
     func close() {

@@ -68,7 +68,7 @@ package final class PacketFilter {
     /// The rules of a table as text that is only good for comparing; `nil` if it is missing or dormant.
     package func rules(of table: Table) throws(FilterFailure) -> [String]? {
         var isAwake = false
-        try ask(try .table(NFT_MSG_GETTABLE, table)) { answer in
+        try query(try .table(NFT_MSG_GETTABLE, table)) { answer in
             guard let object = nftnl_table_alloc() else { return }
             defer { nftnl_table_free(object) }
             isAwake =
@@ -100,7 +100,7 @@ package final class PacketFilter {
     /// The element with that key; `nil` if it has expired, or it or its set is missing.
     package func element(_ key: [UInt8], of set: TimedSet, in table: Table) throws(FilterFailure) -> Element? {
         var found: [Element] = []
-        try ask(try .elements(NFT_MSG_GETSETELEM, set, table, key: key)) { found += Self.elements(in: $0) }
+        try query(try .elements(NFT_MSG_GETSETELEM, set, table, key: key)) { found += Self.elements(in: $0) }
         return found.first
     }
 
@@ -140,7 +140,7 @@ package final class PacketFilter {
     ) throws(FilterFailure) -> [Item] {
         for _ in 0..<Self.mostDumps {
             var items: [Item] = []
-            do throws(FilterFailure) { try ask(request) { items += read($0) } } catch {
+            do throws(FilterFailure) { try query(request) { items += read($0) } } catch {
                 if error.code == EINTR { continue }
                 throw error
             }
@@ -150,7 +150,7 @@ package final class PacketFilter {
     }
 
     /// Something that is missing has no answers.
-    private func ask(_ request: Message, _ take: (UnsafePointer<nlmsghdr>) -> Void) throws(FilterFailure) {
+    private func query(_ request: Message, _ take: (UnsafePointer<nlmsghdr>) -> Void) throws(FilterFailure) {
         sequence &+= 1
         do throws(FilterFailure) { try exchange(request.numbered(sequence, isAcknowledged: true), take) } catch {
             guard error.isMissing else { throw error }

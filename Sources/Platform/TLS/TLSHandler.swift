@@ -103,7 +103,7 @@ extension TLSHandler {
             decrypt(context)
         case .ending(isFailed: false):
             session.wire.receive(&bytes)
-            awaitFarewell(context)
+            awaitCloseNotify(context)
         case .ending(isFailed: true), .ended:
             return
         }
@@ -130,8 +130,8 @@ extension TLSHandler {
     private func decrypt(_ context: ChannelHandlerContext) {
         guard case .open = phase else { return }
         // Space for all of it, and for libssl to find that there is no more.
-        let room = session.wire.inbound.readableBytes + 512
-        var plaintext = context.channel.allocator.buffer(capacity: room)
+        let capacity = session.wire.inbound.readableBytes + 512
+        var plaintext = context.channel.allocator.buffer(capacity: capacity)
         let readEnd = session.read(into: &plaintext)
         if readEnd == .wantsMore { sendAnswers(context) }
         if plaintext.readableBytes > 0 {
@@ -142,7 +142,7 @@ extension TLSHandler {
         guard case .open = phase else { return }
         switch readEnd {
         case .wantsMore: return
-        case .closed: answerFarewell(context)
+        case .closed: answerCloseNotify(context)
         case .failed(let error): end(context, with: error)
         }
     }
@@ -322,7 +322,7 @@ extension TLSHandler {
     }
 
     /// Looks for the peer's close_notify after bytes that are no longer needed.
-    private func awaitFarewell(_ context: ChannelHandlerContext) {
+    private func awaitCloseNotify(_ context: ChannelHandlerContext) {
         guard case .ending(isFailed: false) = phase else { return }
         var unwanted = ByteBuffer()
         switch session.read(into: &unwanted) {
@@ -336,7 +336,7 @@ extension TLSHandler {
     }
 
     /// The peer sent close_notify first: answer it and close.
-    private func answerFarewell(_ context: ChannelHandlerContext) {
+    private func answerCloseNotify(_ context: ChannelHandlerContext) {
         phase = .ending(isFailed: false)
         session.sayFarewell()
         sendWire(context)

@@ -183,7 +183,7 @@ extension TLSSession {
     private func noteRefused(_ pointer: OpaquePointer?, _ error: Int32) {
         guard let pointer, let certificate = try? Certificate(pointer) else { return }
         let validity = certificate.validity
-        let trouble: CertificateFault? =
+        let fault: CertificateFault? =
             switch error {
             case X509_V_ERR_CERT_HAS_EXPIRED: .expired(validity.notAfter)
             case X509_V_ERR_CERT_NOT_YET_VALID: .notValidBefore(validity.notBefore)
@@ -194,7 +194,7 @@ extension TLSSession {
                 .foreign
             default: nil
             }
-        refused = trouble.map { RefusedCertificate(uris: certificate.uris, trouble: $0) }
+        refused = fault.map { RefusedCertificate(uris: certificate.uris, trouble: $0) }
     }
 
     /// An overdue, early or missing list must not cut off a whole cluster. What it revokes stays refused.

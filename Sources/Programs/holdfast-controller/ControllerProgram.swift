@@ -55,7 +55,7 @@ struct ControllerProgram: AsyncParsableCommand {
         logger.warn(of: tls)
         let supervisor = SystemdServiceManager()
         let store = try await ControllerStore.open(place, under: supervisor, logger: logger)
-        let shelf = file.backupDirectory.map { BackupRotation($0.path, cluster: place.cluster) }
+        let rotation = file.backupDirectory.map { BackupRotation($0.path, cluster: place.cluster) }
         let server = try await AgentServer.listen(
             AgentServer.Configuration(cluster: place.cluster, host: address.host, port: address.port),
             tls: tls,
@@ -98,7 +98,7 @@ struct ControllerProgram: AsyncParsableCommand {
             metrics.add(HostResource.disks(of: [(place.dataDirectory.path, "this controller stops")]))
         }
         try await untilStopped(
-            run: { try await store.run(keeping: shelf, logger: logger) { try await controller.run() } },
+            run: { try await store.run(keeping: rotation, logger: logger) { try await controller.run() } },
             stop: {
                 supervisor.stopping()
                 await controller.leave()

@@ -82,7 +82,7 @@ enum ControllerStore {
 
     /// Runs the store and its backups beside the controller, until one of them ends.
     func run(
-        keeping shelf: BackupRotation?,
+        keeping rotation: BackupRotation?,
         logger: Logger,
         beside body: @escaping @Sendable () async throws -> Void
     ) async throws {
@@ -91,19 +91,19 @@ enum ControllerStore {
                 group.addTask { try await store.run() }
                 group.addTask { try await store.probeMembers(besideCopyIn: copy.place) }
             }
-            if let shelf { group.addTask { try await keep(shelf, logger) } }
+            if let rotation { group.addTask { try await keep(rotation, logger) } }
             group.addTask { try await body() }
             _ = try await group.next()
             group.cancelAll()
         }
     }
 
-    private func keep(_ shelf: BackupRotation, _ logger: Logger) async throws {
-        var shelf = shelf
+    private func keep(_ rotation: BackupRotation, _ logger: Logger) async throws {
+        var rotation = rotation
         let time = SystemTime()
         while true {
             try await time.sleep(until: time.now.instant + BackupRotation.period)
-            do throws(PortError) { try await shelf.renew(from: backups, at: time.wall) } catch {
+            do throws(PortError) { try await rotation.renew(from: backups, at: time.wall) } catch {
                 logger.error("no backup was taken", metadata: ["reason": "\(error)"])
             }
         }

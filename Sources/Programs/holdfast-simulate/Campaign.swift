@@ -33,7 +33,7 @@ final class Campaign: Sendable {
         DispatchQueue.concurrentPerform(iterations: jobs) { _ in
             while let seed = nextSeed() { take(SeededRun(seed: seed, span: span)) }
         }
-        say(totals.withLock { $0.summary(after: ContinuousClock.now - began) })
+        printLines(totals.withLock { $0.summary(after: ContinuousClock.now - began) })
     }
 
     private func nextSeed() -> UInt64? {
@@ -51,10 +51,10 @@ final class Campaign: Sendable {
         totals.withLock { $0.add(report) }
         showProgress()
         guard let violation = report.violation else { return }
-        say("seed \(run.seed): \(violation)\n  see it with: \(Shrinker.shrink(run, breaking: violation))")
+        printLines("seed \(run.seed): \(violation)\n  see it with: \(Shrinker.shrink(run, breaking: violation))")
     }
 
-    private func say(_ lines: String) {
+    private func printLines(_ lines: String) {
         totals.withLock { _ in
             print(lines)
             fflush(nil)

@@ -178,7 +178,7 @@ final class OperatorConnection: ChannelInboundHandler {
     private var chunks: ChunkSequence
     private var assembler = ChunkAssembler()
     private var controller: ControllerID?
-    private var isAsked = false
+    private var isSent = false
     private var isDone = false
     private var timer: Scheduled<Void>?
 
@@ -219,7 +219,7 @@ final class OperatorConnection: ChannelInboundHandler {
     private func send(_ context: ChannelHandlerContext) {
         guard controller != nil, !isDone else { return }
         while context.channel.isWritable, let chunk = chunks.next() {
-            isAsked = isAsked || chunk.isLast
+            isSent = isSent || chunk.isLast
             context.writeAndFlush(wrapOutboundOut(.chunk(chunk)), promise: nil)
         }
     }
@@ -268,7 +268,7 @@ final class OperatorConnection: ChannelInboundHandler {
     private func fail(_ reason: String, _ context: ChannelHandlerContext) {
         let text = "\(question.address): \(reason)"
         let error =
-            isAsked
+            isSent
             ? PortError(.outcomeUnknown, "\(text); the request may have been carried out: check before you repeat it")
             : PortError(.unavailable, text)
         finish(.failure(error), context)

@@ -42,7 +42,7 @@ extension Route53Provider {
     private func requireArrival() async throws(PortError) {
         guard let change = memory.withLock({ $0.change }) else { return }
         let (now, onItsWay) = (time.now.instant, "Route 53 has not yet told all of its name servers")
-        guard change.asked.map({ now - $0 >= Self.lookPause }) ?? true else {
+        guard change.asked.map({ now - $0 >= Self.pollInterval }) ?? true else {
             throw PortError(.conditionFailed, onItsWay)
         }
         // After a failure of us-east-1 Route 53 may have forgotten a change. It is sent again, on the same conditions.
@@ -62,13 +62,15 @@ extension Route53Provider {
     /// All records are read together, since the service limits the number of requests.
     private func recentValues(of record: DNSRecordKey) async throws(PortError) -> [String] {
         let seen = memory.withLock { $0.seen }
-        if let seen, time.now.instant - seen.time < Self.lookPause, let values = seen.values[record] { return values }
+        if let seen, time.now.instant - seen.time < Self.pollInterval, let values = seen.values[record] {
+            return values
+        }
         let others = (seen?.values.keys).map { $0.filter { $0 != record } } ?? []
         return try await read([record] + others).first?.values ?? []
     }
 
     /// The rate limit is five requests per second for the whole account.
-    private static let lookPause = Duration.seconds(2)
+    private static let pollInterval = Duration.seconds(2)
 
     // MARK: The zone
 
@@ -84,12 +86,14 @@ extension Route53Provider {
             throw PortError(.unavailable, "Route 53 does not answer with hosted zones")
         }
         let found = zones.filter { DNSName($0.name) == settings.zone && (settings.zoneID != nil || !$0.isPrivate) }
-        guard let zone = found.first, found.count == 1 else { throw PortError(.rejected, misfit(found, among: zones)) }
+        guard let zone = found.first, found.count == 1 else {
+            throw PortError(.rejected, zoneMismatch(found, among: zones))
+        }
         memory.withLock { $0.zone = zone.id }
         return zone.id
     }
 
-    private func misfit(_ found: [Route53.Zone], among zones: [Route53.Zone]) -> String {
+    private func zoneMismatch(_ found: [Route53.Zone], among zones: [Route53.Zone]) -> String {
         if let id = settings.zoneID {
             return "hosted zone \(id) is \(zones.first?.name ?? "another"), not \(settings.zone): correct zone_id"
         }

@@ -22,7 +22,7 @@ struct Route53Steering: DNSSteering {
         /// The group that was last verified as intact, and when that result expires.
         var whole: (group: DNSGroup, until: Instant)?
         /// Since when customers have been routed to a region other than `from`.
-        var astray: (from: RegionID, since: Instant)?
+        var misrouted: (from: RegionID, since: Instant)?
     }
 
     private let group: DNSGroup
@@ -56,7 +56,7 @@ struct Route53Steering: DNSSteering {
         let standing = try await provider.records(at: ids)
         try requirePlace(in: standing, under: token, override)
         // Alarms and health checks are made first, so that both get their data during one wait.
-        for region in regions { _ = try await askCloudWatch(in: region, activity(in: region).makingAlarm) }
+        for region in regions { _ = try await requestCloudWatch(in: region, activity(in: region).makingAlarm) }
         let sides = try await sides(withPrimary: token.region)
         try await requireAlarms(showing: token.region)
         try await requireStatus(of: sides)
@@ -164,7 +164,7 @@ struct Route53Steering: DNSSteering {
                 defects.append("the alarm \(activity(in: region).alarm.name) in \(region) was deleted")
             }
         }
-        if defects.isEmpty { remember { $0.whole = (group, now + Self.pauseBetweenLooks) } }
+        if defects.isEmpty { remember { $0.whole = (group, now + Self.checkInterval) } }
         return defects
     }
 
@@ -178,10 +178,10 @@ struct Route53Steering: DNSSteering {
         let answered = try await answeredRegion()
         let now = provider.time.now.instant
         let since = remember { memory -> Instant? in
-            if answered == active || memory.astray?.from != active {
-                memory.astray = answered == active ? nil : (active, now)
+            if answered == active || memory.misrouted?.from != active {
+                memory.misrouted = answered == active ? nil : (active, now)
             }
-            return memory.astray?.since
+            return memory.misrouted?.since
         }
         guard let since, now - since >= Self.longestDelay else { return nil }
         guard let answered else {
@@ -192,7 +192,7 @@ struct Route53Steering: DNSSteering {
     }
 
     /// CloudWatch charges per request.
-    private static let pauseBetweenLooks = Duration.seconds(300)
+    private static let checkInterval = Duration.seconds(300)
     /// A period of the alarm, one to evaluate it, and as much again for Route 53 and resolvers.
     private static let longestDelay = Duration.seconds(240)
 
@@ -268,11 +268,11 @@ struct Route53Steering: DNSSteering {
     /// `nil` if there is no such alarm.
     private func alarmState(in region: RegionID) async throws(PortError) -> CloudWatchAlarm.State? {
         let alarm = activity(in: region).alarm
-        let answer = try await askCloudWatch(in: region, alarm.reading)
+        let answer = try await requestCloudWatch(in: region, alarm.reading)
         return (try? alarm.state(in: answer))?.state
     }
 
-    private func askCloudWatch(in region: RegionID, _ request: AWSRequest) async throws(PortError) -> [UInt8] {
+    private func requestCloudWatch(in region: RegionID, _ request: AWSRequest) async throws(PortError) -> [UInt8] {
         let (settings, activity) = (provider.settings, activity(in: region))
         let client = AWSClient(
             "monitoring",

@@ -244,12 +244,12 @@ extension EtcdClient {
             throw .unanswered("\(endpoint) answers what cannot be read: \(error)")
         }
         if let failure = answer.failure { throw EtcdFailure(failure, status: status, from: endpoint) }
-        if let refusal = strange(answer.header, from: endpoint) { throw .refused(refusal) }
+        if let refusal = clusterMismatch(answer.header, from: endpoint) { throw .refused(refusal) }
         return answer
     }
 
     /// Refuses answers of a second cluster.
-    private func strange(_ header: ResponseHeader?, from endpoint: String) -> PortError? {
+    private func clusterMismatch(_ header: ResponseHeader?, from endpoint: String) -> PortError? {
         guard let cluster = header?.clusterID?.value else { return nil }
         let first = state.withLock { state in
             if state.cluster == nil { state.cluster = cluster }
@@ -306,7 +306,7 @@ extension EtcdClient {
 // same moment that their token has expired: one of them requests a new one, and all wait for that.
 extension EtcdClient {
     /// Checking the passwords of several controllers is slow on a busy member.
-    private static let authenticationPatience = Duration.seconds(5)
+    private static let authenticationTimeout = Duration.seconds(5)
 
     /// Sends the request with the token, and retries once with a new one if etcd rejects it.
     func authenticated<Answer: Sendable>(
@@ -366,7 +366,7 @@ extension EtcdClient {
         let request = AuthenticateRequest(name: account.user, password: account.password.text)
         do throws(EtcdFailure) {
             let body = try Self.encode(request)
-            let patience = max(patience, Self.authenticationPatience)
+            let patience = max(patience, Self.authenticationTimeout)
             let answer: AuthenticateResponse = try await ask(
                 endpoint,
                 "auth/authenticate",

@@ -46,9 +46,9 @@ extension EtcdFailure {
             self = .tokenEnded(words)
         case (5, "etcdserver: requested lease not found"): self = .leaseEnded
         case (8, "etcdserver: mvcc: database space exceeded"):
-            self = .refused(PortError(.unavailable, Self.noRoom(endpoint)))
+            self = .refused(PortError(.unavailable, Self.outOfSpace(endpoint)))
         case (3, "etcdserver: too many operations in txn request"):
-            self = .refused(PortError(.rejected, Self.tooManyActs))
+            self = .refused(PortError(.rejected, Self.tooManyOperations))
         case (3, "etcdserver: request is too large"):
             self = .refused(
                 PortError(.rejected, "a record is larger than etcd takes: start etcd with a larger --max-request-bytes")
@@ -95,11 +95,11 @@ extension EtcdFailure {
             + "etcd with a configuration file needs enable-grpc-gateway: true in it"
     }
 
-    private static func noRoom(_ endpoint: String) -> String {
+    private static func outOfSpace(_ endpoint: String) -> String {
         "etcd has no room left (asked: \(endpoint)), nothing was written: compact and defragment it, then etcdctl alarm disarm"
     }
 
-    private static var tooManyActs: String {
+    private static var tooManyOperations: String {
         "etcd refuses so many changes in one transaction: start every etcd without --max-txn-ops, or with 128 or more"
     }
 

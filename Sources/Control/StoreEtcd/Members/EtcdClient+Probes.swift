@@ -5,7 +5,7 @@ import HTTP
 // Requests about the members themselves. None needs etcd's user root, which `maintenance/status` does in some versions.
 extension EtcdClient {
     /// A new connection to a remote member is slow on a busy host.
-    private static let probePatience = Duration.seconds(3)
+    private static let probeTimeout = Duration.seconds(3)
     /// The metrics of a member are about 150 KB.
     private static let longestMetrics = 4 << 20
 
@@ -19,7 +19,7 @@ extension EtcdClient {
         return try await authenticated(endpoint) { token throws(EtcdFailure) in
             var question = self.question(endpoint, "kv/range", body, token, keepsConnection: false)
             question.connectLimit = nil
-            let answer = try await self.send(question, to: endpoint, within: Self.probePatience)
+            let answer = try await self.send(question, to: endpoint, within: Self.probeTimeout)
             let clock = answer.header("date").flatMap(HTTPDate.seconds).map { Timestamp(milliseconds: $0 * 1000) }
             return (try self.read(answer.body, status: answer.status ?? 0, from: endpoint), clock)
         }
@@ -47,7 +47,7 @@ extension EtcdClient {
     /// - Returns: `nil` if the member does not serve them.
     func metrics(at endpoint: String) async -> MemberMetrics? {
         let question = WebClient.Question(url: "\(endpoint)/metrics", trust: trust, longestBody: Self.longestMetrics)
-        guard let answer = try? await send(question, to: endpoint, within: Self.probePatience), answer.status == 200
+        guard let answer = try? await send(question, to: endpoint, within: Self.probeTimeout), answer.status == 200
         else {
             return nil
         }

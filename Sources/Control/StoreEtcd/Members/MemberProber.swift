@@ -93,8 +93,8 @@ struct MemberProber {
             (endpoint.state, endpoint.failure) =
                 switch error {
                 case .noLeader: (.partitioned, nil)
-                case .notDone(let words), .unanswered(let words): (.unreachable, words)
-                case .tokenEnded(let words): (.refusing, words)
+                case .notDone(let reason), .unanswered(let reason): (.unreachable, reason)
+                case .tokenEnded(let reason): (.refusing, reason)
                 case .refused(let refusal): (.refusing, refusal.message)
                 case .tooLong, .leaseEnded: (.refusing, "\(endpoint.url) does not answer like an etcd")
                 }
@@ -191,7 +191,7 @@ extension EtcdCoordinationStore {
                 )
             }
             let disk = directory.flatMap(DiskSpace.init(at:))
-            let isFull = disk.map { $0.free < Self.leastRoom || $0.percentLeft == 0 } ?? false
+            let isFull = disk.map { $0.free < Self.minimumFreeSpace || $0.percentLeft == 0 } ?? false
             let probe = StoreProbe(
                 members: prober.members,
                 clockOffsets: prober.clockOffsets,
@@ -214,5 +214,5 @@ extension EtcdCoordinationStore {
     private static var probeEvery: Duration { .seconds(5) }
     private static var probeEveryWhileWrong: Duration { .seconds(2) }
     /// Enough for the records of hundreds of failovers.
-    private static var leastRoom: UInt64 { 8 << 20 }
+    private static var minimumFreeSpace: UInt64 { 8 << 20 }
 }

@@ -79,12 +79,12 @@ package struct EtcdRestore: Sendable {
     private let bounds = EtcdBounds()
 
     package init(_ settings: EtcdSettings, cluster: String) throws(PortError) {
-        client = try EtcdClient(settings, patience: Self.patience)
+        client = try EtcdClient(settings, patience: Self.timeout)
         keys = KeySpace(cluster: cluster)
     }
 
     /// Only an operator waits for this, and a slow etcd must not be mistaken for a lost one.
-    private static let patience = Duration.seconds(10)
+    private static let timeout = Duration.seconds(10)
 
     /// No requests may be made afterwards.
     package func close() {

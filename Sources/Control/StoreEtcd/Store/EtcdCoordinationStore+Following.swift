@@ -13,8 +13,8 @@ extension EtcdCoordinationStore {
             group.addTask { try await self.follow() }
             group.addTask { try await self.keepSession() }
             group.addTask { try await self.copyJournal() }
-            group.addTask { try await self.tidy() }
-            group.addTask { try await self.stayNear() }
+            group.addTask { try await self.trimAndCompact() }
+            group.addTask { try await self.preferNearestMember() }
             group.addTask { try await self.renewCertificate() }
             _ = try await group.next()
             group.cancelAll()
@@ -23,36 +23,36 @@ extension EtcdCoordinationStore {
 
     /// The pause between two watches, so that an unreachable member is not retried in a tight loop.
     private static var pause: Duration { .milliseconds(200) }
-    private static var betweenLooksAtFiles: Duration { .seconds(5) }
-    private static var betweenReturns: Duration { .seconds(10) }
+    private static var fileCheckInterval: Duration { .seconds(5) }
+    private static var preferredMemberInterval: Duration { .seconds(10) }
     /// If a watch has not delivered a write for so long after its response or its effect was seen, it is dead.
     private static var mostLag: Duration { .seconds(2) }
 
     /// Switches to renewed certificate files before etcd rejects the old ones.
     private func renewCertificate() async throws {
-        var told: PortError?
+        var lastLogged: PortError?
         while true {
-            try await time.sleep(until: time.now.instant + Self.betweenLooksAtFiles)
+            try await time.sleep(until: time.now.instant + Self.fileCheckInterval)
             guard client.hasNewerFiles else { continue }
             do throws(PortError) {
                 try client.reloadFiles()
-                told = nil
+                lastLogged = nil
                 logger.notice("certificate files for etcd reloaded")
             } catch {
                 // Files that are still being written will be complete at the next check.
-                if told != error {
+                if lastLogged != error {
                     logger.warning("old certificate for etcd still in use", metadata: ["reason": "\(error)"])
                 }
-                told = error
+                lastLogged = error
             }
         }
     }
 
-    private func stayNear() async throws {
+    private func preferNearestMember() async throws {
         let all = keys.all
         let question = RangeRequest(key: all.key, rangeEnd: all.end, limit: WireNumber(1), keysOnly: true)
         while true {
-            try await time.sleep(until: time.now.instant + Self.betweenReturns)
+            try await time.sleep(until: time.now.instant + Self.preferredMemberInterval)
             await client.returnToFirst(question)
         }
     }
@@ -65,7 +65,7 @@ extension EtcdCoordinationStore {
                 guard error.code != .damaged, !Task.isCancelled else { throw error }
                 logger.warning("watching etcd again", metadata: ["reason": "\(error)"])
                 let isLost = warm.withLock { $0.damage != nil }
-                try await time.sleep(until: time.now.instant + (isLost ? Self.betweenReturns : Self.pause))
+                try await time.sleep(until: time.now.instant + (isLost ? Self.preferredMemberInterval : Self.pause))
             }
         }
     }
@@ -77,7 +77,7 @@ extension EtcdCoordinationStore {
         warm.withLock { $0.watched = start - 1 }
         let result = await withTaskGroup(of: Result<Void, PortError>.self) { group in
             group.addTask { await Self.result { () async throws(PortError) in try await self.watch(from: start) } }
-            group.addTask { await Self.result { () async throws(PortError) in try await self.noticeLag() } }
+            group.addTask { await Self.result { () async throws(PortError) in try await self.detectLag() } }
             let first = await group.next() ?? .success(())
             group.cancelAll()
             return first
@@ -143,7 +143,7 @@ extension EtcdCoordinationStore {
 
     /// A partitioned member or connection leaves a watch open but silent. Revisions seen in other responses reveal the
     /// lag.
-    private func noticeLag() async throws(PortError) {
+    private func detectLag() async throws(PortError) {
         while true {
             let newest = warm.withLock { $0.image.newest }
             do { try await time.sleep(until: time.now.instant + Self.mostLag) } catch {
@@ -174,7 +174,7 @@ extension EtcdCoordinationStore {
         do throws(PortError) {
             var copied = try await journal.copy.end().position
             if copied < position { copied = try await journal.catchUp().position }
-            try await tellCopied(copied)
+            try await publishCopyPosition(copied)
             return true
         } catch {
             guard error.code != .damaged else { throw error }
@@ -184,9 +184,9 @@ extension EtcdCoordinationStore {
     }
 
     /// Publishes how far the copy goes: once at start, then infrequently.
-    private func tellCopied(_ position: JournalPosition) async throws(PortError) {
-        let told = try known().copies[controller]
-        guard position.rawValue >= (told?.rawValue ?? 0) + bounds.recordsAtOnce || told == nil else { return }
+    private func publishCopyPosition(_ position: JournalPosition) async throws(PortError) {
+        let published = try known().copies[controller]
+        guard position.rawValue >= (published?.rawValue ?? 0) + bounds.recordsAtOnce || published == nil else { return }
         let part = Part.copy(controller)
         let value = try StateImage.encode(StoredCopy(position: position))
         let put = TransactionAct(put: PutRequest(key: keys.key(part), value: value))
@@ -196,7 +196,7 @@ extension EtcdCoordinationStore {
     }
 
     /// Trims and compacts etcd while this controller leads, until it is cancelled.
-    private func tidy() async throws {
+    private func trimAndCompact() async throws {
         var trimmed: UInt64 = 0
         var compacted: Int64 = 0
         try await time.sleep(until: time.now.instant + bounds.firstTidyAfter)

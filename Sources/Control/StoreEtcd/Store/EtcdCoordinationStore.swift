@@ -54,7 +54,7 @@ package final class EtcdCoordinationStore: CoordinationStore {
 
     /// With a longer leader timeout, etcd is polled meanwhile: only that distinguishes an etcd outage from a silent
     /// leader.
-    private static let longestUnasked = Duration.seconds(2)
+    private static let longestPollInterval = Duration.seconds(2)
 
     /// A lost race costs one round trip, and each means that another write succeeded: so many in a row are no accident.
     private static let mostTries = 32
@@ -167,23 +167,23 @@ extension EtcdCoordinationStore {
     ) async throws(PortError) -> Performed<Answer> {
         var isFresh = write.scope.readsEveryApplication
         var image = isFresh ? try await readState() : try known()
-        var isDoubtful = false
+        var isInDoubt = false
         for _ in 0..<Self.mostTries {
             switch try await attempt(write, on: image, readsBack: readsBack) {
             case .done(let performed): return performed
             case .lost(let fresh, let mayBeDone):
                 image = fresh
-                isDoubtful = isDoubtful || mayBeDone
+                isInDoubt = isInDoubt || mayBeDone
             case .refused(let refusal):
                 // An earlier try without a response may have succeeded, and so be the reason for this refusal.
-                if isDoubtful { throw PortError(.outcomeUnknown, "etcd did not answer, and now: \(refusal.message)") }
+                if isInDoubt { throw PortError(.outcomeUnknown, "etcd did not answer, and now: \(refusal.message)") }
                 guard !isFresh else { throw PortError(.conditionFailed, refusal.message) }
                 image = try await readState()
             }
             isFresh = true
         }
         let words = "other writes to etcd came first \(Self.mostTries) times"
-        throw isDoubtful
+        throw isInDoubt
             ? PortError(.outcomeUnknown, "\(words), and one answer was lost")
             : PortError(.unavailable, "\(words), and nothing was written")
     }
@@ -217,11 +217,11 @@ extension EtcdCoordinationStore {
         )
         var request = transaction.request
         if readsBack { request.success += StateTransaction.reads(keys) }
-        let (response, isDoubtful) = try await client.transact(request, .write)
+        let (response, isInDoubt) = try await client.transact(request, .write)
         let revision = try revision(of: response, since: image)
         guard response.succeeded == true else {
             let fresh = try take(stateIn: response, at: revision)
-            guard isDoubtful, let last = transaction.entries.last else { return .lost(fresh, mayBeDone: isDoubtful) }
+            guard isInDoubt, let last = transaction.entries.last else { return .lost(fresh, mayBeDone: isInDoubt) }
             guard try await isInJournal(last, of: fresh) else { return .lost(fresh, mayBeDone: false) }
             let revision = fresh.revision(of: .journalEnd)
             return .done(Performed(answer: decision.answer, revision: revision, isChange: true))
@@ -365,7 +365,7 @@ extension EtcdCoordinationStore {
         let (image, sign) = warm.withLock { ($0.image, $0.sign) }
         guard isAnotherLeading(process, image.state) else { return try await perform(.campaign(process)).answer }
         if sign.seen.duration(to: time.now.instant) >= leaderSilence { return try await takeOver(process, on: image) }
-        if silence >= Self.longestUnasked { _ = try await readState() }
+        if silence >= Self.longestPollInterval { _ = try await readState() }
         return nil
     }
 

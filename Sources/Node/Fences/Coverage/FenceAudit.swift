@@ -102,7 +102,7 @@ package actor FenceAudit {
     private func review(_ server: Server) async -> Findings? {
         let (asked, probe) = (clock.instant, server.probe)
         let sample: @Sendable () async -> ServerActivity? = {
-            await DedicatedThread.run { () -> ServerActivity? in try? probe.sample(within: Self.patience) }
+            await DedicatedThread.run { () -> ServerActivity? in try? probe.sample(within: Self.timeout) }
         }
         let sampled = if let splitBrain = server.splitBrain { await splitBrain.review(sample) } else { await sample() }
         guard let activity = sampled, let coverage = server.coverage else { return nil }
@@ -114,7 +114,7 @@ package actor FenceAudit {
         )
     }
 
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
 }
 
 extension FenceAudit.Guarding {
@@ -135,11 +135,11 @@ extension FenceAudit.Guarding {
         }
         guard let order, let application = database.server?.application else { return nil }
         return SplitBrainGuard(order) { [status] in
-            guard let guardian = status.guardian(of: application), guardian.epoch > 0 else { return .undecided }
-            guard let since = guardian.fencedSince else { return guardian.leaseEnd == nil ? .undecided : .holdsLease }
+            guard let holder = status.guardian(of: application), holder.epoch > 0 else { return .undecided }
+            guard let since = holder.fencedSince else { return holder.leaseEnd == nil ? .undecided : .holdsLease }
             // Another agent of the region may keep a fence inside the database open.
-            return fence.kind == .postgres && !guardian.isDeposed
-                ? .undecided : .fenced(since: since, isDeposed: guardian.isDeposed)
+            return fence.kind == .postgres && !holder.isDeposed
+                ? .undecided : .fenced(since: since, isDeposed: holder.isDeposed)
         }
     }
 }

@@ -67,12 +67,12 @@ package struct OrphanedFences: Sendable {
             if let successor = await owner(of: record) { return .leftToSuccessor(successor) }
             let deadline = record?.end ?? .boot
             guard clock.instant < deadline else { break }
-            await DedicatedThread.pause(min(clock.instant.duration(to: deadline), Self.pauseBetweenLooks))
+            await DedicatedThread.pause(min(clock.instant.duration(to: deadline), Self.pollInterval))
         }
         // With the lock, no successor can take over before the fence is closed. One that is taking over now releases it
         // soon.
         let path = directories.takeoverLock(application)
-        let lock = await DedicatedThread.run { try? FileLock.take(path, .shared, within: Self.pauseBetweenLooks) }
+        let lock = await DedicatedThread.run { try? FileLock.take(path, .shared, within: Self.pollInterval) }
         defer { lock?.release() }
         if let successor = await owner(of: await record(of: application)) { return .leftToSuccessor(successor) }
         log.warning(
@@ -96,5 +96,5 @@ package struct OrphanedFences: Sendable {
         return await DedicatedThread.run { ProcessLock.isHeldByAnother(path) } ? record.process : nil
     }
 
-    private static let pauseBetweenLooks = Duration.milliseconds(50)
+    private static let pollInterval = Duration.milliseconds(50)
 }

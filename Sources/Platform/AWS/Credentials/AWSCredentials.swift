@@ -44,15 +44,16 @@ extension TemporaryCredentials {
     ///
     /// - Returns: `nil` for anything without credentials.
     init?(json answer: [UInt8]) {
-        guard let lent = try? JSONDecoder().decode(Answer.self, from: Data(answer)), lent.version ?? 1 == 1 else {
+        guard let temporary = try? JSONDecoder().decode(Answer.self, from: Data(answer)), temporary.version ?? 1 == 1
+        else {
             return nil
         }
-        let end = lent.expiration.flatMap { Timestamp(ofAWS: $0) }
-        guard end != nil || lent.expiration == nil else { return nil }
+        let end = temporary.expiration.flatMap { Timestamp(ofAWS: $0) }
+        guard end != nil || temporary.expiration == nil else { return nil }
         let credentials = AWSCredentials(
-            accessKey: lent.accessKeyId,
-            secretKey: Secret(lent.secretAccessKey),
-            sessionToken: (lent.token ?? lent.sessionToken).map { Secret($0) }
+            accessKey: temporary.accessKeyId,
+            secretKey: Secret(temporary.secretAccessKey),
+            sessionToken: (temporary.token ?? temporary.sessionToken).map { Secret($0) }
         )
         self.init(credentials: credentials, end: end)
     }
@@ -61,9 +62,9 @@ extension TemporaryCredentials {
     ///
     /// - Returns: `nil` for anything without credentials.
     init?(xml answer: [UInt8]) {
-        guard let lent = XMLNode(answer)?.first("Credentials"), let id = lent["AccessKeyId"],
-            let secret = lent["SecretAccessKey"], let token = lent["SessionToken"],
-            let end = lent["Expiration"].flatMap({ Timestamp(ofAWS: $0) })
+        guard let temporary = XMLNode(answer)?.first("Credentials"), let id = temporary["AccessKeyId"],
+            let secret = temporary["SecretAccessKey"], let token = temporary["SessionToken"],
+            let end = temporary["Expiration"].flatMap({ Timestamp(ofAWS: $0) })
         else { return nil }
         let credentials = AWSCredentials(accessKey: id, secretKey: Secret(secret), sessionToken: Secret(token))
         self.init(credentials: credentials, end: end)

@@ -27,10 +27,10 @@ struct InstanceRole: Sendable {
         let proof = ["x-aws-ec2-metadata-token": String(decoding: token, as: UTF8.self)]
         let roles = "meta-data/iam/security-credentials/"
         let role = String(decoding: try await ask(roles, .GET, proof), as: UTF8.self)
-        guard let lent = TemporaryCredentials(json: try await ask(roles + role, .GET, proof)) else {
+        guard let temporary = TemporaryCredentials(json: try await ask(roles + role, .GET, proof)) else {
             throw AWSFailure("\(service) lends no credentials of the role \(role.prefix(100))")
         }
-        return lent
+        return temporary
     }
 
     private func ask(
@@ -44,11 +44,11 @@ struct InstanceRole: Sendable {
             headers: headers.map { ($0.key, $0.value) },
             longestBody: WebClient.longestLoan
         )
-        return try await web.borrow(question, for: path, of: service, within: Self.patience)
+        return try await web.fetchBody(question, for: path, of: service, within: Self.timeout)
     }
 
     /// The service is on the host itself; elsewhere the address does not answer.
-    private static let patience = Duration.seconds(1)
+    private static let timeout = Duration.seconds(1)
 }
 
 /// The credentials that a container's host provides (AWS SDKs and Tools Reference Guide, "Container credential provider").
@@ -83,11 +83,11 @@ struct ContainerService: Equatable, Sendable {
         case .file(let path): headers = [("authorization", try await TokenFile.read(path))]
         }
         let question = WebClient.Question(url: url, headers: headers, longestBody: WebClient.longestLoan)
-        let answer = try await web.borrow(question, for: "credentials", of: url, within: .seconds(2))
-        guard let lent = TemporaryCredentials(json: answer) else {
+        let answer = try await web.fetchBody(question, for: "credentials", of: url, within: .seconds(2))
+        guard let temporary = TemporaryCredentials(json: answer) else {
             throw AWSFailure("\(url) lends no credentials", isOurs: true)
         }
-        return lent
+        return temporary
     }
 }
 
@@ -95,14 +95,14 @@ extension WebClient {
     fileprivate static let longestLoan = 65_536
 
     /// The body of a response with status 200.
-    fileprivate func borrow(
+    fileprivate func fetchBody(
         _ question: Question,
         for what: String,
         of service: String,
-        within patience: Duration
+        within timeout: Duration
     ) async throws(AWSFailure) -> [UInt8] {
         let answer: WebAnswer
-        do throws(WebFailure) { answer = try await ask(question, within: patience) } catch {
+        do throws(WebFailure) { answer = try await ask(question, within: timeout) } catch {
             throw AWSFailure("\(service): \(error.message)", isOurs: true, isPassing: true)
         }
         let status = answer.status ?? 0

@@ -112,10 +112,10 @@ struct CredentialCommand {
         case 126, 127: throw failure("cannot run: there is no program \(words.first ?? "")")
         case let status: throw failure("ended with status \(status), see what it printed before this")
         }
-        guard let lent = TemporaryCredentials(json: answer) else {
+        guard let temporary = TemporaryCredentials(json: answer) else {
             throw failure("printed no credentials: it has to print JSON with Version 1")
         }
-        return lent
+        return temporary
     }
 
     /// - Returns: its process, and the end of the pipe into which it prints.

@@ -74,7 +74,7 @@ struct TokenService: Hashable, Sendable {
             usesProxy: true
         )
         let answer: WebAnswer
-        do throws(WebFailure) { answer = try await web.ask(question, within: Self.patience) } catch {
+        do throws(WebFailure) { answer = try await web.ask(question, within: Self.timeout) } catch {
             throw failure(of: role, error.message, isPassing: true)
         }
         guard answer.status == 200 else {
@@ -84,17 +84,17 @@ struct TokenService: Hashable, Sendable {
                 status >= 500 || status == 429 || ["Throttling", "IDPCommunicationError"].contains(error?["Code"])
             throw failure(of: role, "\(error?["Code"] ?? "status \(status)")\(words)", isPassing: isPassing)
         }
-        guard let lent = TemporaryCredentials(xml: answer.body) else {
+        guard let temporary = TemporaryCredentials(xml: answer.body) else {
             throw failure(of: role, "the answer has no credentials", isPassing: false)
         }
-        return lent
+        return temporary
     }
 
     private func failure(of role: AssumedRole, _ reason: String, isPassing: Bool) -> AWSFailure {
         AWSFailure("\(origin) does not lend the role \(role.arn): \(reason)", isOurs: true, isPassing: isPassing)
     }
 
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
 }
 
 /// A token that another program renews in a file.

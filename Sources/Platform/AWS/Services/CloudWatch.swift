@@ -166,7 +166,7 @@ package struct LogSearch: Hashable, Sendable {
         in region: String,
         endpoint: String? = nil
     ) -> AWSRequest {
-        let question = Question(
+        let question = Query(
             logGroupName: group,
             filterPattern: pattern,
             startTime: start.milliseconds,
@@ -202,7 +202,7 @@ package struct LogSearch: Hashable, Sendable {
         return AWSFailure(code: refusal.code, refusal.message, status: status, needing: "logs:FilterLogEvents")
     }
 
-    private struct Question: Encodable {
+    private struct Query: Encodable {
         var logGroupName: String
         var filterPattern: String
         var startTime: Int64

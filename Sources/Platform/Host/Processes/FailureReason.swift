@@ -19,7 +19,7 @@ package struct FailureReason {
         let telling = all.filter { !$0.isAboutTool }
         var chosen: [String] = []
         var length = 0
-        for (place, line) in telling.reversed().enumerated() where place == 0 || line.speaksOfError {
+        for (place, line) in telling.reversed().enumerated() where place == 0 || line.mentionsError {
             let text = String(line.text.prefix(Self.longestLine))
             guard !chosen.contains(text) else { continue }
             length += text.count + Self.separator.count
@@ -43,19 +43,19 @@ extension FailureReason {
         let text: String
         /// Lines about the tool itself: where its log is, how it was called, that an earlier step failed.
         let isAboutTool: Bool
-        let speaksOfError: Bool
+        let mentionsError: Bool
 
         init(_ line: String) {
             // docker build: "#8 1.234 "; terraform and pip: boxes.
             let bare = line.replacing(#/^\s*(#\d+ )?(\d+\.\d+ )?[\s│╷╵╰─×]*/#, with: "")
             let unmarked = bare.replacing(#/^(npm (ERR!|error)|\[ERROR\])\s*/#, with: "")
             text = unmarked.trimmed
-            isAboutTool = Self.isTalk(text) || unmarked != bare && Self.isTalkAfterMark(text)
+            isAboutTool = Self.isNoise(text) || unmarked != bare && Self.isNoiseAfterMark(text)
             // terraform explains an error in sentences, and indents places in files.
-            speaksOfError = unmarked != bare || line.starts(with: #/│ [^\s│]/#) || Self.speaksOfError(text)
+            mentionsError = unmarked != bare || line.starts(with: #/│ [^\s│]/#) || Self.mentionsError(text)
         }
 
-        private static func isTalk(_ text: String) -> Bool {
+        private static func isNoise(_ text: String) -> Bool {
             // The command that npm runs, a shell's `set -x`, frames and rules, make, ansible's table, docker's excerpt, pip.
             text.starts(with: #/(>|\++) /#) || !text.contains(where: { $0.isLetter || $0.isNumber })
                 || text.starts(
@@ -70,7 +70,7 @@ extension FailureReason {
         }
 
         /// Lines that npm and Maven mark like the error itself.
-        private static func isTalkAfterMark(_ text: String) -> Bool {
+        private static func isNoiseAfterMark(_ text: String) -> Bool {
             text.starts(with: #/(code|errno|path|command|workspace|location|signal|syscall) /#)
                 || text.contains(
                     #/A complete log of this run|^\[Help \d+\] |^To see the full stack trace|^Re-run Maven/#
@@ -78,7 +78,7 @@ extension FailureReason {
                 || text.contains(#/^For more information about the errors|^After correcting the problems|^mvn <args>/#)
         }
 
-        private static func speaksOfError(_ text: String) -> Bool {
+        private static func mentionsError(_ text: String) -> Bool {
             let words = #/error|fatal|fail|denied|refused|cannot|can't|could not|unable|not found|no such|exception/#
             let more = #/invalid|missing|time(d )? ?out|unreachable|no space|killed|panic|undefined|unknown|forbidden/#
             let none = #/\b(0|no) (errors?|fail\w*)|\b(errors?|fail\w*)( ?[=:] ?)0\b/#

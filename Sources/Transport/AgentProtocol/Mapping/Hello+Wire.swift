@@ -116,10 +116,10 @@ extension WireFenceBreach: WireReadable {
 }
 
 extension WireBye: WireReadable {
-    init(_ farewell: AgentFarewell) {
+    init(_ bye: AgentFarewell) {
         self.init()
-        process = farewell.process.rawValue
-        backWithin = Google_Protobuf_Duration(farewell.backWithin)
+        process = bye.process.rawValue
+        backWithin = Google_Protobuf_Duration(bye.backWithin)
     }
 
     func read() throws(FieldFault) -> AgentFarewell {

@@ -19,17 +19,17 @@ extension WireHookKey: WireReadable {
 }
 
 extension WireHookOrder: WireReadable {
-    init(_ order: HookRequest) {
+    init(_ request: HookRequest) {
         self.init()
-        key = WireHookKey(order.key)
-        purpose = Purpose(order.purpose)
-        term = order.term.rawValue
-        application = order.application.rawValue
-        epoch = order.epoch.rawValue
-        hook = order.hook.rawValue
-        parameters = order.parameters
-        timeout = Google_Protobuf_Duration(order.timeout)
-        if let name = order.ledger { ledger = name.rawValue }
+        key = WireHookKey(request.key)
+        purpose = Purpose(request.purpose)
+        term = request.term.rawValue
+        application = request.application.rawValue
+        epoch = request.epoch.rawValue
+        hook = request.hook.rawValue
+        parameters = request.parameters
+        timeout = Google_Protobuf_Duration(request.timeout)
+        if let name = request.ledger { ledger = name.rawValue }
     }
 
     func read() throws(FieldFault) -> HookRequest {

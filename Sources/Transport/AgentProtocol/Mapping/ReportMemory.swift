@@ -53,7 +53,7 @@ package struct ReportMemory {
             wire.report.sameAs = reference.rawValue
             wire.report.ages = report.checks.map { UInt32(clamping: $0.age.wholeMilliseconds) }
         }
-        if case .controller(.ack(let ack)) = frame, isNews(ack) {
+        if case .controller(.ack(let ack)) = frame, confirmsCaching(ack) {
             wire.ack.kept = true
             wire.ack.mostChecks = UInt32(AgentReport.mostChecks)
         }
@@ -61,16 +61,16 @@ package struct ReportMemory {
     }
 
     /// Whether an acknowledgement must confirm that the report is cached.
-    private func isNews(_ ack: ReportAck) -> Bool { whole?.number == ack.number }
+    private func confirmsCaching(_ ack: ReportAck) -> Bool { whole?.number == ack.number }
 
     /// The line of an answer that differs from the last one in its number alone.
     func knownLine(of frame: ProtocolFrame) -> [UInt8]? {
-        guard case .controller(.ack(let ack)) = frame, !isNews(ack) else { return nil }
+        guard case .controller(.ack(let ack)) = frame, !confirmsCaching(ack) else { return nil }
         return answer?.line(of: ack)
     }
 
     mutating func learn(_ line: [UInt8], of frame: ProtocolFrame) {
-        guard case .controller(.ack(let ack)) = frame, !isNews(ack) else { return }
+        guard case .controller(.ack(let ack)) = frame, !confirmsCaching(ack) else { return }
         answer = AckPattern(line, ack)
     }
 

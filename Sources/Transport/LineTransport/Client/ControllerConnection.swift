@@ -227,7 +227,7 @@ struct AgentOutbox {
         switch message {
         case .report(let newer): report = newer
         case .hookOutput, .hookStatus, .hello, .bye:
-            if messages.count >= Self.mostMessages { makeRoom() }
+            if messages.count >= Self.mostMessages { evict() }
             messages.append(message)
         }
         return true
@@ -244,7 +244,7 @@ struct AgentOutbox {
         return report.map { .report($0) }
     }
 
-    private mutating func makeRoom() {
+    private mutating func evict() {
         let output = messages.firstIndex { if case .hookOutput = $0 { true } else { false } }
         messages.remove(at: output ?? 0)
     }

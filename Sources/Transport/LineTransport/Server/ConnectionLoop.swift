@@ -10,14 +10,14 @@ import TLS
 /// The connections of one event loop. Other threads post commands, which are executed in batches: many messages need
 /// only one wake-up, and one flush for each connection.
 final class ConnectionLoop: ReadResuming {
-    private struct Orders {
+    private struct Commands {
         var waiting: [LoopCommand] = []
         var dropped = 0
     }
 
     let eventLoop: any EventLoop
     private let logger: Logger
-    private let orders = Mutex(Orders())
+    private let commands = Mutex(Commands())
     private let connections: NIOLoopBoundBox<[ConnectionID: ServerConnection]>
 
     init(eventLoop: any EventLoop, logger: Logger) {
@@ -32,14 +32,14 @@ final class ConnectionLoop: ReadResuming {
         eventLoop.execute { self.carryOut() }
     }
 
-    func post(_ order: LoopCommand) {
-        let isFirst = orders.withLock { orders in
-            guard orders.waiting.count < Self.mostOrders else {
-                orders.dropped += 1
+    func post(_ command: LoopCommand) {
+        let isFirst = commands.withLock { commands in
+            guard commands.waiting.count < Self.mostCommands else {
+                commands.dropped += 1
                 return false
             }
-            orders.waiting.append(order)
-            return orders.waiting.count == 1
+            commands.waiting.append(command)
+            return commands.waiting.count == 1
         }
         if isFirst { eventLoop.scheduleTask(in: Self.gatheringTime) { self.carryOut() } }
     }
@@ -47,7 +47,7 @@ final class ConnectionLoop: ReadResuming {
     func soon(_ deliver: @escaping @Sendable () -> Void) {
         let end = NIODeadline.now() + Self.rest
         eventLoop.scheduleTask(in: Self.gatheringTime, deliver)
-        guard eventLoop.inEventLoop, connections.value.count >= Self.crowd else { return }
+        guard eventLoop.inEventLoop, connections.value.count >= Self.gatheringThreshold else { return }
         eventLoop.execute {
             // Deliberately blocks the event loop, so that what arrives meanwhile is read in one batch. A busy loop has
             // no time left to sleep.
@@ -60,13 +60,13 @@ final class ConnectionLoop: ReadResuming {
     /// is passed on together.
     private static let gatheringTime = TimeAmount.milliseconds(4)
     /// With so many connections the event loop sleeps for most of the gathering time.
-    private static let crowd = 1000
+    private static let gatheringThreshold = 1000
     private static let rest = TimeAmount.milliseconds(3)
 
     func resumeReading() { post(.resumeReading) }
 
     /// Far more than the responses to one report of every connection. An event loop that is so far behind is stuck.
-    private static let mostOrders = 262_144
+    private static let mostCommands = 262_144
 }
 
 // MARK: - On the event loop
@@ -76,19 +76,19 @@ extension ConnectionLoop {
     func remove(_ id: ConnectionID) { connections.value[id] = nil }
 
     private func carryOut() {
-        let (waiting, dropped) = orders.withLock { orders in
-            defer { orders = Orders() }
-            return (orders.waiting, orders.dropped)
+        let (waiting, dropped) = commands.withLock { commands in
+            defer { commands = Commands() }
+            return (commands.waiting, commands.dropped)
         }
         if dropped > 0 { logger.error("an event loop is stuck: orders dropped", metadata: ["count": "\(dropped)"]) }
         var written: Set<ConnectionID> = []
-        for order in waiting { carryOut(order, &written) }
+        for command in waiting { carryOut(command, &written) }
         for id in written { connections.value[id]?.flush() }
     }
 
-    private func carryOut(_ order: LoopCommand, _ written: inout Set<ConnectionID>) {
+    private func carryOut(_ command: LoopCommand, _ written: inout Set<ConnectionID>) {
         let connections = connections.value
-        switch order {
+        switch command {
         case .send(let message, let id):
             guard let connection = connections[id] else { return }
             connection.write(message)

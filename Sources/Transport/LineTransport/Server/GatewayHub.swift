@@ -118,19 +118,21 @@ extension GatewayHub {
         at now: Instant
     ) {
         state.withLock { state in
-            if let told = state.certificates[peer], told.trouble == trouble, now < told.at + Self.pause { return }
-            if state.certificates.count >= Self.mostTold {
+            if let reported = state.certificates[peer], reported.trouble == trouble, now < reported.at + Self.pause {
+                return
+            }
+            if state.certificates.count >= Self.mostReported {
                 state.certificates = state.certificates.filter { now < $0.value.at + Self.pause }
             }
             // Anyone may show certificates with invented names.
-            guard state.certificates.count < Self.mostTold else { return }
+            guard state.certificates.count < Self.mostReported else { return }
             state.certificates[peer] = (trouble, now)
             push(.certificateShown(peer, trouble), from: connection, on: loop)
         }
     }
 
     private static let pause = Duration.seconds(60)
-    private static let mostTold = 16_384
+    private static let mostReported = 16_384
 }
 
 extension GatewayHub.State {
@@ -155,13 +157,13 @@ extension AgentMessage {
 
 extension GatewayHub {
     func enter(_ name: OperatorName, _ connection: ConnectionID, on loop: ConnectionLoop) throws(Refusal) {
-        let hasRoom = state.withLock { state in
+        let hasCapacity = state.withLock { state in
             guard state.operators.count < mostOperators else { return false }
             state.operators[connection] = loop
             push(.connected(connection, .operator(name)), from: connection, on: loop)
             return true
         }
-        guard hasRoom else {
+        guard hasCapacity else {
             throw Refusal(
                 .unavailable,
                 "\(mostOperators) operators are connected already; try again, or try another controller"

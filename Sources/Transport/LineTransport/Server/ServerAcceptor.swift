@@ -107,7 +107,7 @@ final class HandshakeQueue: Sendable {
 /// Logs refused peers, but each peer and reason only once in a while: a host with a wrong certificate tries again every
 /// few seconds, and a scanner as often as it likes.
 final class RejectedConnections: Sendable {
-    private struct Knock: Hashable {
+    private struct Rejection: Hashable {
         let address: String
         let peer: String?
         let reason: String
@@ -119,24 +119,24 @@ final class RejectedConnections: Sendable {
     }
 
     private let logger: Logger
-    private let counts = Mutex<[Knock: Count]>([:])
+    private let counts = Mutex<[Rejection: Count]>([:])
 
     init(_ logger: Logger) { self.logger = logger }
 
     /// Registers a refused peer. Its identity comes from its certificate, if that is valid.
     func note(address: String, peer: String? = nil, reason: String, at now: NIODeadline = .now()) {
-        let knock = Knock(address: address, peer: peer, reason: reason)
+        let rejection = Rejection(address: address, peer: peer, reason: reason)
         let unsaid: Int? = counts.withLock { counts in
-            if let known = counts[knock], now < known.since + Self.pause {
-                counts[knock]?.unsaid += 1
+            if let known = counts[rejection], now < known.since + Self.pause {
+                counts[rejection]?.unsaid += 1
                 return nil
             }
-            if counts.count >= Self.mostKnocks { counts = counts.filter { now < $0.value.since + Self.pause } }
+            if counts.count >= Self.mostRejections { counts = counts.filter { now < $0.value.since + Self.pause } }
             // With many addresses, there are more peers than can be remembered. Then nothing more is logged for a
             // while.
-            guard counts.count < Self.mostKnocks else { return nil }
-            defer { counts[knock] = Count(since: now) }
-            return counts[knock]?.unsaid ?? 0
+            guard counts.count < Self.mostRejections else { return nil }
+            defer { counts[rejection] = Count(since: now) }
+            return counts[rejection]?.unsaid ?? 0
         }
         guard let unsaid else { return }
         var metadata: Logger.Metadata = ["address": "\(address)", "reason": "\(reason)"]
@@ -146,5 +146,5 @@ final class RejectedConnections: Sendable {
     }
 
     private static let pause = TimeAmount.minutes(10)
-    private static let mostKnocks = 1024
+    private static let mostRejections = 1024
 }

@@ -124,7 +124,7 @@ extension ServerConnection {
         phase = .agent(peer, hello.process)
         watchForSilence()
         deliver(.hello(hello), from: peer)
-        tellIfCertificateEndsSoon()
+        reportExpiringCertificates()
     }
 
     private func receive(_ frame: ProtocolFrame, from peer: AgentPeer, _ process: ProcessNumber) throws(Refusal) {
@@ -241,7 +241,7 @@ extension ServerConnection {
 
     /// Call this once the peer is announced: a new certificate clears the fault of the old one. It also checks this
     /// server's own certificate.
-    private func tellIfCertificateEndsSoon() {
+    private func reportExpiringCertificates() {
         for shown in [certificate, server.tls.current.certificate].compactMap({ $0 })
         where shown.notAfter - server.clock.now.wall < Self.soon {
             tell(.endsSoon(shown.notAfter), of: shown.uris)
@@ -263,7 +263,7 @@ extension ServerConnection {
             return tell(.expired(certificate.notAfter))
         }
         switch phase {
-        case .agent, .operator: tellIfCertificateEndsSoon()
+        case .agent, .operator: reportExpiringCertificates()
         case .unknown, .agentWithoutHello, .ended: break
         }
         let wait = CertificateWatch.wait(for: rest)
@@ -391,7 +391,7 @@ extension ServerConnection {
         switch phase {
         case .unknown:
             phase = .ended
-            return noteStranger(reason)
+            return logRejectedPeer(reason)
         case .agentWithoutHello: break
         case .agent(let peer, _): server.hub.leave(peer, reason: reason)
         case .operator(let name, _): server.hub.leave(name, id, on: loop, reason: reason)
@@ -407,7 +407,7 @@ extension ServerConnection {
         return host.utf8.contains(UInt8(ascii: ".")) ? String(host.trimmingPrefix("::ffff:")) : host
     }
 
-    private func noteStranger(_ reason: String) {
+    private func logRejectedPeer(_ reason: String) {
         let address = peerHost ?? "unknown"
         server.strangers.note(address: address, peer: certificate?.uris.first, reason: reason)
     }
@@ -459,7 +459,7 @@ extension AgentMessage {
         switch self {
         case .hello(let hello): hello.process
         case .report(let report): report.process
-        case .bye(let farewell): farewell.process
+        case .bye(let bye): bye.process
         case .hookOutput, .hookStatus: nil
         }
     }
