@@ -3,12 +3,12 @@ import Domain
 import Ports
 import Runbook
 
-/// Something that takes time. It runs on the controller's actor, beside other jobs.
+/// A long-running operation. It runs on the controller's actor, concurrently with other jobs.
 struct Job: Sendable {
     let run: @Sendable (isolated Controller) async -> Void
 }
 
-// Carrying out effects. What takes time becomes a job, which ends by telling the machine how it went.
+// Effect execution. A slow effect becomes a job, which reports its result to the state machine.
 extension Controller {
     func dispatch(_ effect: ControllerMachine.Effect) {
         switch effect {
@@ -18,15 +18,15 @@ extension Controller {
         case .refold: isJournalMissed = true
         case .stop: break
         case .recordOldGrantsEnded(let version): begin { await $0.recordOldGrantsEnded(before: version) }
-        case .lease(let application, let order): begin { await $0.carryOut(order, for: application) }
+        case .lease(let application, let request): begin { await $0.carryOut(request, for: application) }
         case .leave(let handOver): begin { $0.handle(.left(isStored: await $0.leave(handOver))) }
         case .forget(let handOver, let owner): begin { await $0.forget(handOver, of: owner) }
-        case .perform(let order):
-            let part = part(of: order)
-            begin { $0.handle(.stepEnded(order.key, await $0.perform(order, part))) }
-        case .inspect(let order):
-            let work = StepWork(ports: ports, part: part(of: order))
-            begin { $0.handle(.stepInspected(order.key, await work.inspect(order))) }
+        case .perform(let request):
+            let part = part(of: request)
+            begin { $0.handle(.stepEnded(request.key, await $0.perform(request, part))) }
+        case .inspect(let request):
+            let work = StepWork(ports: ports, part: part(of: request))
+            begin { $0.handle(.stepInspected(request.key, await work.inspect(request))) }
         case .lookAtDNS(let task):
             begin { $0.handle(.dnsSeen(task, await $0.dnsWork(task).sight(), isAfterRepair: false)) }
         case .repairDNS(let task):
@@ -54,16 +54,16 @@ extension Controller {
         }
     }
 
-    /// By the plan as it is when the step is ordered; a job may begin after the next one was applied.
-    private func part(of order: StepRequest) -> NamedInPlan {
-        NamedInPlan(order, of: machine?.cluster.applications[order.application]?.plan)
+    /// Resolved against the plan at the time the step is requested; the job may start after a newer plan was applied.
+    private func part(of request: StepRequest) -> NamedInPlan {
+        NamedInPlan(request, of: machine?.cluster.applications[request.application]?.plan)
     }
 
     private func adopt(_ adoption: DNSAdoption, by name: OperatorName, for number: RequestNumber) async {
         let work = await dnsWork(adoption.task)
         let failure = await work.adopt(override: adoption.override)
-        // The answer tells of them.
-        if failure == nil { await lookBeside(adoption.task, work) }
+        // The response lists the neighbouring records.
+        if failure == nil { await probeNeighbours(adoption.task, work) }
         handle(.dnsAdopted(number, by: name, adoption, failure: failure))
     }
 
@@ -71,13 +71,13 @@ extension Controller {
         let work = await dnsWork(task)
         let reading = await work.clock()
         handle(.dnsClockMeasured(task, reading))
-        if case .ahead = reading { await lookBeside(task, work) }
+        if case .ahead = reading { await probeNeighbours(task, work) }
     }
 
-    /// Reads the key's file. Like all files of others it is read beside the actor, which has agents to answer.
+    /// Reads the key file. Like all external files it is read off the actor, which must stay responsive to agents.
     private nonisolated func dnsWork(_ task: DNSTask) async -> DNSWork { DNSWork(ports.dns, task) }
 
-    private func lookBeside(_ task: DNSTask, _ work: DNSWork) async {
+    private func probeNeighbours(_ task: DNSTask, _ work: DNSWork) async {
         if let neighbours = await work.neighbours() { handle(.dnsNeighboursSeen(task, neighbours)) }
     }
 
@@ -115,13 +115,13 @@ extension Controller {
         }
     }
 
-    /// A call that nothing outside would refuse if it came late is made only within the effect window (rule S3).
-    func perform(_ order: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
+    /// An unfenced call is made only within the effect window (rule S3).
+    func perform(_ request: StepRequest, _ part: NamedInPlan) async -> Execution.TryResult {
         let work = StepWork(ports: ports, part: part)
-        guard let entry = order.action.uses.kind?.entry, entry.actsOutside, !entry.isFenced else {
-            return await work.perform(order)
+        guard let entry = request.action.uses.kind?.entry, entry.actsOutside, !entry.isFenced else {
+            return await work.perform(request)
         }
-        switch await whileLeading({ .success(await work.perform(order)) }) {
+        switch await whileLeading({ .success(await work.perform(request)) }) {
         case .success(let result): return result
         case .failure(let error): return error.tryResult
         }
@@ -138,7 +138,7 @@ extension Controller {
         return result.deliveryFailure
     }
 
-    /// From a copy and beside the actor: a page may be about hundreds of applications.
+    /// Computed on a copy, off the actor: a page may cover hundreds of applications.
     private static func briefed(_ pending: PendingNotification, by machine: ControllerMachine) async -> Notification {
         machine.briefed(pending)
     }
@@ -153,9 +153,9 @@ extension Controller {
 
     // MARK: Votes
 
-    private func carryOut(_ order: LeaseGrantor.Effect, for application: ApplicationID) async {
+    private func carryOut(_ request: LeaseGrantor.Effect, for application: ApplicationID) async {
         guard let process else { return }
-        switch order {
+        switch request {
         case .cast(let vote): handle(.leaseStoreAnswered(application, .voteEnded(vote, await cast(vote))))
         case .withdraw(let epoch):
             let result = await withdraw(process, application, epoch)
@@ -167,7 +167,7 @@ extension Controller {
         }
     }
 
-    /// The machine orders it again until the board shows it.
+    /// The state machine re-emits this effect until the snapshot reflects it.
     private func recordOldGrantsEnded(before version: ControllerSetVersion) async {
         guard let process else { return }
         do throws(PortError) {

@@ -6,15 +6,15 @@ import Logging
 import Ports
 import Synchronization
 
-/// Sends e-mail, to each receiver by itself: what a server says of one address concerns no other.
+/// Sends e-mail to each recipient separately, so that one rejected address does not affect the others.
 struct EmailNotifier: Notifier {
     private let server: MailServer
     private let sender: String
     private let receivers: [String]
-    private let putOff: DeferredMail
+    private let deferred: DeferredMail
 
     /// - Throws: ``PortError`` `.rejected` that names the parameter or the file.
-    init(_ parameters: Parameters, of place: String, _ putOff: DeferredMail) throws(PortError) {
+    init(_ parameters: Parameters, of place: String, _ deferred: DeferredMail) throws(PortError) {
         let parameters = try ProviderParameters(parameters, of: ChannelKind.email, place)
         guard let server = try parameters.text("server").flatMap({ HostAndPort($0) }) else {
             throw parameters.wrong("server", "must be a mail server such as smtp.example.com")
@@ -37,44 +37,45 @@ struct EmailNotifier: Notifier {
             trustFile: try parameters.text("trust_file"),
             timeout: try parameters.timeout(usually: .seconds(30))
         )
-        self.putOff = putOff
+        self.deferred = deferred
     }
 
     func deliver(_ notification: Domain.Notification) async throws(PortError) {
-        putOff.forget(whatComesBefore: notification, for: receivers)
+        deferred.forget(whatComesBefore: notification, for: receivers)
         let message = EmailMessage(notification, from: sender, to: receivers).text
         var failures: [(receiver: String, error: PortError)] = []
         for (index, receiver) in receivers.enumerated() {
             do throws(PortError) {
                 if let refusal = try await send(message, to: receiver) { failures.append((receiver, refusal)) }
             } catch {
-                // Where nobody answers, the other receivers need not wait for it again.
+                // If the server does not respond, do not wait for it again for the remaining recipients.
                 failures += receivers[index...].map { ($0, error) }
                 break
             }
         }
         guard failures.count < receivers.count else {
-            // Another try reaches those for whom it can be better.
+            // Prefer a retryable failure, so that a retry reaches those recipients.
             guard let failure = failures.first(where: { $0.error.code != .rejected }) ?? failures.first else { return }
             throw failure.error
         }
         for (receiver, error) in failures {
-            putOff.keep(notification, for: receiver, after: error) { () throws(PortError) in
+            deferred.keep(notification, for: receiver, after: error) { () throws(PortError) in
                 if let refusal = try await send(message, to: receiver) { throw refusal }
             }
         }
         let refused = failures.first { $0.error.code == .rejected }
-        // One wrong address fails no step of a recovery. Tests and drills are there to find it, but a page would be sent to all again.
+        // One bad address must not fail a recovery step. Tests and drills exist to find it, but a failed page would be
+        // resent to everyone.
         if let refused, notification.drill, notification.incident == nil { throw refused.error }
     }
 
-    /// - Returns: what the server has against it.
+    /// - Returns: the server's rejection, if any.
     private func send(_ message: String, to receiver: String) async throws(PortError) -> PortError? {
         try await DedicatedThread.run { () throws(PortError) in try server.send(message, from: sender, to: receiver) }
     }
 }
 
-/// A notification as an e-mail (RFC 5322). All about one incident becomes one thread.
+/// A notification as an e-mail (RFC 5322). All messages about an incident form one thread.
 struct EmailMessage {
     private let notification: Domain.Notification
     private let sender: String
@@ -86,7 +87,7 @@ struct EmailMessage {
         self.receivers = receivers
     }
 
-    /// The same notification gives the same bytes, by which receivers recognise a repetition.
+    /// The same notification gives the same bytes, by which recipients can recognise a duplicate.
     var text: String {
         let thread = id(of: notification.incident.map(\.rawValue) ?? notification.deduplicationKey)
         let name =
@@ -142,15 +143,15 @@ struct EmailMessage {
     }
 
     private static let longestLine = 900
-    /// An encoded word has at most 75 letters.
+    /// An encoded word has at most 75 characters.
     private static let longestWord = 42
     private static let longestDetails = 100_000
 }
 
-/// E-mails that a server has taken for some of their receivers and put off for others, as greylisting does with strangers. Each is sent
-/// again to that receiver alone, as mail servers do, until it is taken or overtaken by newer news.
+/// E-mails that a server accepted for some recipients and deferred for others, as with greylisting. Each is resent to
+/// that recipient alone until it is accepted or superseded by a newer notification.
 final class DeferredMail: Sendable {
-    private struct Letter {
+    private struct Entry {
         let number: Int
         let notification: Domain.Notification
         let receiver: String
@@ -158,21 +159,21 @@ final class DeferredMail: Sendable {
 
     private let time: any TimeSource
     private let logger: Logger
-    private let waiting = Mutex<(letters: [Letter], count: Int)>(([], 0))
+    private let waiting = Mutex<(entries: [Entry], count: Int)>(([], 0))
 
     init(time: any TimeSource, logger: Logger) {
         self.time = time
         self.logger = logger
     }
 
-    /// Sends these receivers no more of what a notification replaces.
+    /// Cancels the deferred e-mails to these recipients that the notification supersedes.
     func forget(whatComesBefore notification: Domain.Notification, for receivers: [String]) {
         waiting.withLock {
-            $0.letters.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
+            $0.entries.removeAll { receivers.contains($0.receiver) && $0.notification.isReplaced(by: notification) }
         }
     }
 
-    /// Takes down why a receiver has not got an e-mail, and sends it again if that may pass. Returns at once.
+    /// Records why an e-mail was not delivered, and retries if the failure is transient. Returns immediately.
     func keep(
         _ notification: Domain.Notification,
         for receiver: String,
@@ -184,13 +185,13 @@ final class DeferredMail: Sendable {
         guard failure.code != .rejected else { return }
         let number = waiting.withLock { waiting in
             waiting.count += 1
-            waiting.letters.append(Letter(number: waiting.count, notification: notification, receiver: receiver))
+            waiting.entries.append(Entry(number: waiting.count, notification: notification, receiver: receiver))
             return waiting.count
         }
-        // It outlives the delivery, which the other receivers have.
+        // The retry outlives the delivery, which has succeeded for the other recipients.
         Task {
             let outcome = await untilTaken(number, send)
-            waiting.withLock { $0.letters.removeAll { $0.number == number } }
+            waiting.withLock { $0.entries.removeAll { $0.number == number } }
             logger.notice("an e-mail that was put off", metadata: about.merging(["outcome": "\(outcome)"]) { $1 })
         }
     }
@@ -199,7 +200,7 @@ final class DeferredMail: Sendable {
         var reason = ""
         for failures in 1..<Self.retry.attempts {
             try? await time.sleep(until: time.now.instant + Self.retry.wait(afterFailures: failures))
-            let isWanted = waiting.withLock { $0.letters.contains { $0.number == number } }
+            let isWanted = waiting.withLock { $0.entries.contains { $0.number == number } }
             guard isWanted else { return "newer news followed" }
             do throws(PortError) {
                 try await send()
@@ -217,7 +218,7 @@ final class DeferredMail: Sendable {
 }
 
 extension Domain.Notification {
-    /// People who read that something is over need not read afterwards that it began.
+    /// A recipient who has seen the resolution does not need the original alert afterwards.
     fileprivate func isReplaced(by newer: Domain.Notification) -> Bool {
         deduplicationKey == newer.deduplicationKey
             || newer.severity == .resolved && application == newer.application && incident == newer.incident

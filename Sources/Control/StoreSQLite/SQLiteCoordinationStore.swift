@@ -10,9 +10,9 @@ import Ports
 package actor SQLiteCoordinationStore: CoordinationStore {
     private enum Connection {
         case open(StoreConnection)
-        /// A commit failed half-way. The next operation opens the file again, and so learns what is really in it.
+        /// A commit failed midway. The next operation reopens the file to learn its actual contents.
         case inDoubt
-        /// Nothing more may be written.
+        /// All further writes are refused.
         case damaged(PortError)
         case closed
     }
@@ -21,7 +21,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     let controller: ControllerID
     private let executor: StoreExecutor
     private let feed: SnapshotFeed
-    private let room: StoreSpace
+    private let reserve: StoreSpace
     private var lock: DirectoryLock?
     private var connection: Connection
     /// The state that ends with the process.
@@ -37,30 +37,30 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     package init(_ directory: StoreDirectory, controller: ControllerID) throws(PortError) {
         try directory.create()
         let lock = try DirectoryLock(directory)
-        let room = StoreSpace(in: directory)
-        let connection = try Self.open(directory, of: controller, with: room)
+        let reserve = StoreSpace(in: directory)
+        let connection = try Self.open(directory, of: controller, with: reserve)
         self.directory = directory
         self.controller = controller
         self.lock = lock
         self.connection = .open(connection)
-        self.room = room
+        self.reserve = reserve
         executor = StoreExecutor()
         feed = SnapshotFeed(try connection.read { try SnapshotTables.load($0).snapshot })
     }
 
-    /// After a crash on a full disk, opening it needs room too.
+    /// After a crash on a full disk, opening it needs free space too.
     private static func open(
         _ directory: StoreDirectory,
         of controller: ControllerID,
-        with room: StoreSpace
+        with reserve: StoreSpace
     ) throws(PortError) -> StoreConnection {
         do throws(PortError) { return try StoreConnection(directory, controller: controller) } catch {
-            guard error.code == .unavailable, room.use() else { throw error }
+            guard error.code == .unavailable, reserve.use() else { throw error }
             return try StoreConnection(directory, controller: controller)
         }
     }
 
-    /// Closes the file and lets go of the directory. Every later operation is refused.
+    /// Closes the file and releases the directory lock. Every later operation is refused.
     package func close() throws(PortError) {
         defer {
             connection = .closed
@@ -90,11 +90,11 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         }
     }
 
-    /// A full disk is to be found by day, and not by the record of a failover.
-    package nonisolated var upkeep: StoreUpkeep? { StoreUpkeep(failure: room.shortage) }
+    /// A full disk must be detected beforehand, not when a failover is being recorded.
+    package nonisolated var upkeep: StoreUpkeep? { StoreUpkeep(failure: reserve.shortage) }
 
     package func campaign(_ process: ControllerProcess) async throws(PortError) -> Term? {
-        room.keep()
+        reserve.keep()
         return try change { state throws(StoreRefusal) in (try state.campaign(process), []) }
     }
 
@@ -170,7 +170,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
     ) throws(PortError) -> Answer {
         let (publications, places) = (self.publications, self.places)
         let (answer, snapshot) = try attempt { connection throws(PortError) in
-            try connection.transact(makingRoom: room.use) { database in
+            try connection.transact(makingRoom: reserve.use) { database in
                 var state = try SnapshotTables.load(database)
                 state.snapshot.publications = publications
                 state.snapshot.places = places
@@ -187,7 +187,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         return answer
     }
 
-    /// Runs one operation on the open file, and takes note of a failure that concerns all later ones.
+    /// Runs one operation on the open file, and records a failure that affects all later ones.
     private func attempt<Answer>(
         _ operation: (StoreConnection) throws(PortError) -> Answer
     ) throws(PortError) -> Answer {
@@ -195,7 +195,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
             return try operation(try open())
         } catch {
             switch error.code {
-            case .outcomeUnknown: doubt()
+            case .outcomeUnknown: markInDoubt()
             case .damaged: connection = .damaged(error)
             case .unavailable, .rejected, .conditionFailed: break
             }
@@ -219,9 +219,9 @@ package actor SQLiteCoordinationStore: CoordinationStore {
         }
     }
 
-    /// Lets go of the file: what SQLite still believes of it must not be read as the truth. It is closed with the last
-    /// reference, so that nothing is left to do if closing fails here.
-    private func doubt() {
+    /// Drops the connection, because SQLite's cached view of the file can no longer be trusted. It closes with the last
+    /// reference, so a failure to close needs no handling here.
+    private func markInDoubt() {
         guard case .open(let open) = connection else { return }
         connection = .inDoubt
         try? open.close()
@@ -229,7 +229,7 @@ package actor SQLiteCoordinationStore: CoordinationStore {
 }
 
 extension SQLiteCoordinationStore: BackupSource {
-    /// One reading of the file: the head and the records are of one moment.
+    /// A single read transaction, so the head and the records are consistent.
     package func backup(after position: JournalPosition, at time: Timestamp) async throws(PortError) -> BackupPage {
         let (controller, places) = (self.controller, self.places)
         return try attempt { connection throws(PortError) in

@@ -5,7 +5,7 @@ import Host
 import Logging
 import Ports
 
-/// A fence that commands open and close, with a hard stop for when they fail (safety contract, 3.1 rule 2).
+/// A fence that is opened and closed by external commands, with a hard stop if they fail (safety contract, 3.1 rule 2).
 ///
 /// Only the agent starts or opens what it guards. The operator must arrange that the host boots fenced (with a service
 /// that is not enabled at boot).
@@ -20,12 +20,12 @@ package actor CommandFence: Fence {
     private let hardStopLimits: CommandLimits
     private let clock = SystemTime()
     private let log: Logger
-    /// Grows with every close, so that an open notices when a close has overtaken it.
+    /// Incremented by every close, so that an open can detect a close that overtook it.
     private var closings = 0
     private var closesAtWork = 0
     private var isOpen = false
     /// The running command that opens or extends.
-    private var lifting: CommandRun?
+    private var openingCommand: CommandRun?
     /// Commands to open or extend that were killed but still exist.
     private var stragglers: [CommandRun] = []
 
@@ -67,13 +67,13 @@ package actor CommandFence: Fence {
         )
     }
 
-    /// Ends all writes by the command or, if that fails or hangs, by the hard stop, until one succeeds.
+    /// Stops all writes with the close command or, if that fails or hangs, the hard stop. Retries until one succeeds.
     package func close() async {
         closings += 1
         closesAtWork += 1
         defer { closesAtWork -= 1 }
         isOpen = false
-        await endLifting()
+        await killOpeningCommand()
         let (end, lastWords) = await command(commands.close, "close").runQuietly()
         if end != .exited(0) {
             report("The command that closes the fence failed", end.summary(with: lastWords))
@@ -84,15 +84,15 @@ package actor CommandFence: Fence {
     }
 
     package func open(until deadline: Instant) async -> Bool {
-        await lift(commands.open, "open", until: deadline)
+        await runOpeningCommand(commands.open, "open", until: deadline)
     }
 
     /// Runs the extending command, if there is one. A deadline that comes while a command runs is skipped; the next one
     /// is passed on.
     package func extend(until deadline: Instant) async -> Renewal {
         guard isOpen, clock.instant < deadline else { return .failed }
-        guard let extend = definition.extend, lifting == nil else { return .inTime }
-        return await lift(extend.words, "extend", until: deadline) ? .inTime : .failed
+        guard let extend = definition.extend, openingCommand == nil else { return .inTime }
+        return await runOpeningCommand(extend.words, "extend", until: deadline) ? .inTime : .failed
     }
 
     package nonisolated var closesAgainEvery: Duration { Self.usualClosesAgainEvery }
@@ -100,9 +100,9 @@ package actor CommandFence: Fence {
     /// Runs the closing command again, which must be harmless. If it fails, the hard stop follows, but without a
     /// restart of the host: a fence that was closed once is no reason to restart the host again and again.
     ///
-    /// - Returns: never that it was open: an exit code does not tell the state before.
+    /// - Returns: never that it was open: an exit code does not reveal the previous state.
     package func closeAgain() async -> ClosedAgain {
-        guard closesAtWork == 0, lifting == nil else { return .wasClosed }
+        guard closesAtWork == 0, openingCommand == nil else { return .wasClosed }
         closesAtWork += 1
         defer { closesAtWork -= 1 }
         isOpen = false
@@ -113,14 +113,14 @@ package actor CommandFence: Fence {
         return await tryHardStop() ? .wasClosed : .failed
     }
 
-    private func lift(_ argv: [String], _ purpose: String, until deadline: Instant) async -> Bool {
+    private func runOpeningCommand(_ argv: [String], _ purpose: String, until deadline: Instant) async -> Bool {
         let rest = clock.instant.duration(to: deadline)
-        guard closesAtWork == 0, lifting == nil, rest > .zero else { return false }
+        guard closesAtWork == 0, openingCommand == nil, rest > .zero else { return false }
         let closingsBefore = closings
         let run = command(argv, purpose, ["HOLDFAST_LEASE_DEADLINE_MS": String(rest.wholeMilliseconds)])
-        lifting = run
+        openingCommand = run
         let (end, lastWords) = await run.runQuietly()
-        lifting = nil
+        openingCommand = nil
         if !run.isGone { stragglers.append(run) }
         guard closings == closingsBefore else { return false }
         if end == .exited(0), clock.instant < deadline {
@@ -134,9 +134,9 @@ package actor CommandFence: Fence {
     }
 
     /// Kills a command that would open the closing fence, and waits until it is gone or counted as a straggler.
-    private func endLifting() async {
-        lifting?.stop()
-        while lifting != nil { await DedicatedThread.pause(Self.pauseForKill) }
+    private func killOpeningCommand() async {
+        openingCommand?.stop()
+        while openingCommand != nil { await DedicatedThread.pause(Self.pauseForKill) }
     }
 
     private func stopHard() async {
@@ -144,13 +144,13 @@ package actor CommandFence: Fence {
     }
 
     private func tryHardStop() async -> Bool {
-        let order = HardStopRequest(
+        let request = HardStopRequest(
             stop: hardStop,
             user: definition.user,
             environment: environment("hard-stop"),
             limits: hardStopLimits
         )
-        switch await order.carryOut() {
+        switch await request.carryOut() {
         case .success:
             log.error("The hard stop has ended all writes", metadata: ["application": "\(application)"])
             return true
@@ -173,13 +173,13 @@ package actor CommandFence: Fence {
         log.error(message, metadata: ["application": "\(application)", "reason": "\(reason)"])
     }
 
-    /// A command costs more than a look at the packet filter.
+    /// A command costs more than checking the packet filter.
     private static let usualClosesAgainEvery = Duration.seconds(30)
     private static let pauseBetweenTries = Duration.milliseconds(100)
     private static let pauseForKill = Duration.milliseconds(2)
 }
 
-/// What ends writes where a fence's command fails.
+/// What stops writes if a fence's command fails.
 enum HardStop: Hashable {
     case command([String])
     case kill(pidFile: String)
@@ -204,7 +204,7 @@ struct HardStopRequest {
             let deadline = SystemTime().instant.advanced(by: limits.timeout)
             return await DedicatedThread.run {
                 do throws(PortError) { try HostView.enter() } catch {
-                    // In a /tmp of its own the agent may find no file, and take that for "nothing runs".
+                    // In a /tmp of its own the agent may find no file, and mistake that for "nothing runs".
                     _ = ProcessTree.kill(pidFile: pidFile, until: deadline)
                     return .failure(HardStopFailure(error.message))
                 }

@@ -24,7 +24,8 @@ package final class LayeredFence: Fence {
         self.log = log
     }
 
-    /// Takes over which databases of a server have the fence. A new one gets its first order with the next order of this fence.
+    /// Updates which databases of a server have the fence. A new one is first opened or closed with this fence's next
+    /// operation.
     ///
     /// - Parameters:
     ///   - names: the databases.
@@ -45,7 +46,8 @@ package final class LayeredFence: Fence {
 
     func tables(in database: Database) -> PostgresFence? { tables.withLock { $0[database] } }
 
-    /// A defect of a table fence is not one of the whole: it would withhold the lease, without which the database may be out of reach.
+    /// A defect of a table fence is not reported for the whole: that would withhold the lease, without which the
+    /// database may be unreachable.
     package var description: FenceDescription {
         var description = ports.description
         description.tableFences = tables.withLock { $0.count }
@@ -78,11 +80,12 @@ package final class LayeredFence: Fence {
         return [.failed, .afterLapse].first(where: all.contains) ?? .inTime
     }
 
-    private func ofTables<Value: Sendable>(_ order: @escaping @Sendable (PostgresFence) async -> Value) async -> [Value]
+    private func ofTables<Value: Sendable>(_ operation: @escaping @Sendable (PostgresFence) async -> Value) async
+        -> [Value]
     {
         let fences = tables.withLock { Array($0.values) }
         return await withTaskGroup { group in
-            for fence in fences { group.addTask { await order(fence) } }
+            for fence in fences { group.addTask { await operation(fence) } }
             return await group.reduce(into: []) { $0.append($1) }
         }
     }

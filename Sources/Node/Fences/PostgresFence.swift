@@ -8,12 +8,14 @@ import Synchronization
 
 /// A fence inside the database, for servers on whose host no agent runs, such as those of Amazon RDS.
 ///
-/// What it permits ends by the server's own clock, even if every agent is dead and the region cut off (safety contract, 3.1 rule 2).
-/// The deadline is passed on in the server's time, so that an order that arrives late permits nothing longer.
+/// Its write permission expires by the server's own clock, even if every agent is dead and the region cut off (safety
+/// contract, 3.1 rule 2). The deadline is passed on in the server's time, so that a delayed request cannot extend the
+/// permission.
 package actor PostgresFence: Fence {
     private struct ClockReading {
         var server: Int64
-        /// Not before the server read its clock, so that deadlines in its time are never too late.
+        /// No earlier than the moment the server read its clock, so that deadlines converted to server time are never
+        /// late.
         var at: Instant
         var source: Int64
     }
@@ -21,7 +23,7 @@ package actor PostgresFence: Fence {
     private let application: ApplicationID
     private let place: @Sendable () throws(PostgresFailure) -> String
     private let tables: TableFence
-    /// Where it stands beside a fence of ports, how much earlier than that its permission ends, so that both keep the same bound.
+    /// When layered with a port fence, how much earlier its permission expires, so that both keep the same bound.
     private let lead: Duration?
     private let limit: Duration
     private let bound: FenceBound
@@ -29,21 +31,23 @@ package actor PostgresFence: Fence {
     private let log: Logger
     /// Why the fence in the database cannot be used.
     private nonisolated let defect = Mutex<String?>(nil)
-    /// Names what this fence has permitted since it was last closed. Closed ones permit nothing more, whenever their orders arrive.
+    /// Identifies the permissions issued since the fence was last closed. A closed holder permits nothing more, however
+    /// late its requests arrive.
     private var holder = PostgresFence.newHolder
     private var lastClosed = PostgresFence.newHolder
     private var reading: ClockReading?
-    /// When everything has ended that may have been permitted since the fence was last closed; `nil` if nothing was.
+    /// When every permission that may have been issued since the last close has expired; `nil` if there was none.
     private var lastDeadline: Instant?
-    /// The servers that may have permitted it; `nil` for one whose answer was lost. An address may lead to another one meanwhile.
+    /// The servers that may hold a permission; `nil` for one whose response was lost. The address may point to another
+    /// server by now.
     private var permitters: Set<Int64?> = []
-    /// The end of what the database has certainly permitted.
+    /// When the permission that the database has confirmed expires.
     private var deliveredUntil = Instant.boot
     /// The server that has permitted it; `nil` for a standby.
     private var deliveredTo: Int64?
-    private var isInTrouble = false
+    private var isFailing = false
     private var addressCheckedAt = Instant.boot
-    /// What it does not cover, and until when that is believed.
+    /// The writes that it does not cover, and when that result expires.
     private var uncovered: (writes: [String], until: Instant)?
 
     /// - Parameters:
@@ -66,8 +70,8 @@ package actor PostgresFence: Fence {
         )
     }
 
-    /// One that adds to a fence of ports (``LayeredFence``). Where it is missing from the database, it holds up nothing: the clients that
-    /// it was to cover are reported as a gap.
+    /// A fence that supplements a port fence (``LayeredFence``). Where it is missing from the database, it blocks
+    /// nothing: the clients that it was to cover are reported as a gap.
     init(
         beside ports: FenceDescription,
         at place: @escaping @Sendable () throws(PostgresFailure) -> String,
@@ -105,7 +109,7 @@ package actor PostgresFence: Fence {
         )
     }
 
-    /// A server that does not answer ends the permission by itself.
+    /// On an unresponsive server the permission expires by itself.
     package nonisolated var closesByDeadline: Bool { true }
 
     package func close() async {
@@ -115,33 +119,35 @@ package actor PostgresFence: Fence {
         (lastDeadline, permitters, deliveredTo) = (nil, [], nil)
     }
 
-    /// Tries to close it, and returns whether nothing can be written any more.
+    /// Tries to close the fence, and returns whether writes are now impossible.
     private func isClosed() async -> Bool {
-        let answer = await orderToClose()
+        let answer = await requestClose()
         guard let deadline = lastDeadline else { return true }
         let hasEnded = clock.instant >= deadline
         switch answer {
         case .success(let answer): return hasEnded || permitters.isSubset(of: [answer.server])
-        // Where the fence is gone from the database, writes go on. Where it is held up, a commit that began in time has not ended.
+        // If the fence is missing from the database, writes continue. If closing is blocked, a commit that began in
+        // time is still running.
         case .failure(let failure): return hasEnded && (lead != nil || !failure.missesFence) && !failure.isHeldUp
         }
     }
 
-    private func orderToClose() async -> Result<TableFence.Answer, PostgresFailure> {
+    private func requestClose() async -> Result<TableFence.Answer, PostgresFailure> {
         let closed = lastClosed
-        return await order { (tables, limit) throws(PostgresFailure) in try tables.close(closed, within: limit) }
+        return await request { (tables, limit) throws(PostgresFailure) in try tables.close(closed, within: limit) }
     }
 
     package func open(until deadline: Instant) async -> Bool { await permit(until: deadline) != .failed }
 
     package func extend(until deadline: Instant) async -> Renewal {
-        let asker = holder
+        let requester = holder
         let renewal = await permit(until: deadline)
         guard renewal != .failed, await hasFollowedAddress() else { return renewal }
-        return holder == asker ? await permit(until: deadline) : .failed
+        return holder == requester ? await permit(until: deadline) : .failed
     }
 
-    /// Whether the address has moved to another primary, as after a failover within the region. The old one is closed then.
+    /// Whether the address now points to another primary, as after a failover within the region. The old one is then
+    /// closed.
     private func hasFollowedAddress() async -> Bool {
         guard lead == nil, let server = reading?.source, clock.instant - addressCheckedAt >= Self.addressCheckEvery
         else {
@@ -162,20 +168,21 @@ package actor PostgresFence: Fence {
 
     package nonisolated var closesAgainEvery: Duration { .seconds(10) }
 
-    /// A server that was away before may still have the permission of the installation. What other agents of the region permit stays.
+    /// A server that was unreachable earlier may still have the permission from the installation. Permissions of the
+    /// region's other agents are kept.
     package func closeAgain() async -> ClosedAgain {
-        _ = await orderToClose()
+        _ = await requestClose()
         return .wasClosed
     }
 
     /// Finds out whether the fence can be used, so that its description says so.
     func look() async {
-        _ = await order { (tables, limit) throws(PostgresFailure) in try tables.look(within: limit) }
+        _ = await request { (tables, limit) throws(PostgresFailure) in try tables.look(within: limit) }
     }
 
     // MARK: Coverage
 
-    /// Writes that it does not refuse, each with its fix; as they were known before where the database does not tell.
+    /// Writes that it does not block, each with its fix; the last known ones if the database does not respond.
     func uncoveredWrites() async -> [String] {
         if let uncovered, clock.instant < uncovered.until { return uncovered.writes }
         let place = place
@@ -188,25 +195,25 @@ package actor PostgresFence: Fence {
         return writes
     }
 
-    // MARK: Orders
+    // MARK: Requests
 
-    /// - Returns: whether this fence lets writes through. A server that does not answer, and a standby, take none, but they may at any
-    ///   moment, under this lease.
+    /// - Returns: whether this fence lets writes through. An unresponsive server or a standby accepts none, but they
+    ///   may at any moment, under this lease.
     private func permit(until leaseEnd: Instant) async -> Renewal {
-        let (asker, deadline) = (holder, leaseEnd - (lead ?? .zero))
-        if reading.map({ clock.instant - $0.at > Self.longestTrustInReading }) ?? false { reading = nil }
+        let (requester, deadline) = (holder, leaseEnd - (lead ?? .zero))
+        if reading.map({ clock.instant - $0.at > Self.maximumReadingAge }) ?? false { reading = nil }
         if reading == nil { await look() }
-        while let asked = reading {
+        while let sample = reading {
             lastDeadline = max(lastDeadline ?? deadline, deadline)
-            let end = asked.server + asked.at.duration(to: deadline).wholeMilliseconds
-            let answer = await order { (tables, limit) throws(PostgresFailure) in
-                try tables.permit(asker, until: end, within: limit)
+            let end = sample.server + sample.at.duration(to: deadline).wholeMilliseconds
+            let answer = await request { (tables, limit) throws(PostgresFailure) in
+                try tables.permit(requester, until: end, within: limit)
             }
             permitters.insert((try? answer.get())?.server)
-            guard holder == asker, clock.instant < leaseEnd else { return .failed }
+            guard holder == requester, clock.instant < leaseEnd else { return .failed }
             guard case .success(let answer) = answer else { break }
             // Another server has another clock.
-            guard answer.server == asked.source else { continue }
+            guard answer.server == sample.source else { continue }
             let hasLapsed = deliveredTo == answer.server && !answer.wasPermitted
             (deliveredUntil, deliveredTo) = (deadline, answer.result == .done ? answer.server : nil)
             return answer.result == .refused ? .failed : hasLapsed ? .afterLapse : .inTime
@@ -216,7 +223,7 @@ package actor PostgresFence: Fence {
 
     private var isOpenWithoutAnswer: Bool { clock.instant < deliveredUntil || defect.withLock { $0 } == nil }
 
-    private func order(
+    private func request(
         _ work: @escaping @Sendable (TableFence, Duration) throws(PostgresFailure) -> TableFence.Answer
     ) async -> Result<TableFence.Answer, PostgresFailure> {
         let (tables, limit) = (tables, limit)
@@ -231,7 +238,7 @@ package actor PostgresFence: Fence {
         }
     }
 
-    /// Logs the first of several failures, and their end.
+    /// Logs the first of consecutive failures, and the recovery.
     private func note(_ failure: PostgresFailure?) {
         switch failure {
         case nil: defect.withLock { $0 = nil }
@@ -244,8 +251,8 @@ package actor PostgresFence: Fence {
         case .some(let failure) where failure.isOurs: defect.withLock { $0 = failure.message }
         case .some: if lead != nil { defect.withLock { $0 = nil } }
         }
-        guard isInTrouble != (failure != nil) else { return }
-        isInTrouble = failure != nil
+        guard isFailing != (failure != nil) else { return }
+        isFailing = failure != nil
         if let failure {
             log.error(
                 "The database does not take the orders of its fence; what is permitted ends with the lease",
@@ -256,10 +263,10 @@ package actor PostgresFence: Fence {
         }
     }
 
-    /// Smaller ones have a meaning of their own.
+    /// Smaller values are reserved.
     private static var newHolder: Int64 { .random(in: 1_000...Int64.max) }
-    /// Meanwhile two clocks go apart by less than the bound allows for.
-    private static let longestTrustInReading = Duration.seconds(20)
+    /// Within this time, two clocks drift apart by less than the bound allows for.
+    private static let maximumReadingAge = Duration.seconds(20)
     private static let addressCheckEvery = Duration.seconds(5)
     private static let pauseBetweenTries = Duration.milliseconds(250)
 }

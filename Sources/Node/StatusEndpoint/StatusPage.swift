@@ -3,7 +3,7 @@ import FoundationEssentials
 import HTTP
 import Ports
 
-/// The answers of the agent's local HTTP port (handbook, 4.4), computed from the last status.
+/// The responses of the agent's local HTTP port (handbook, 4.4), computed from the last status.
 struct StatusPage {
     typealias Answer = WebServer.Reply
 
@@ -26,15 +26,15 @@ struct StatusPage {
     }
 
     /// 200 only while the region is active and holds the lease. The clock is read for each request, so that an agent
-    /// that hangs does not go on saying yes.
+    /// that hangs does not keep reporting active.
     private func active(_ name: String?, at now: Instant) -> Answer {
         let guardians = status?.guardians ?? []
-        guard let guardian = name == nil ? guardians.first : guardians.first(where: { $0.application.rawValue == name })
+        guard let holder = name == nil ? guardians.first : guardians.first(where: { $0.application.rawValue == name })
         else { return Answer(status: 503, body: "no application of that name is guarded here\n") }
         guard name != nil || guardians.count == 1 else {
             return Answer(status: 503, body: "several applications are guarded here: ask /active/APPLICATION\n")
         }
-        return guardian.isActive(at: now)
+        return holder.isActive(at: now)
             ? Answer(status: 200, body: "active\n") : Answer(status: 503, body: "not active\n")
     }
 
@@ -56,7 +56,7 @@ struct StatusPage {
 
     private func metrics(at now: Instant) -> Answer {
         var metrics = Metrics()
-        for guardian in status?.guardians ?? [] { guardian.measure(in: &metrics, at: now) }
+        for holder in status?.guardians ?? [] { holder.measure(in: &metrics, at: now) }
         metrics.gauge(
             "agent_status_age_seconds",
             "How long ago the agent's loop ran.",
@@ -120,7 +120,7 @@ extension LeaseHolderStatus {
     }
 }
 
-/// The answer to `/lease`, in the form of its JSON.
+/// The response to `/lease`, in the form of its JSON.
 struct LeaseDetails: Encodable {
     struct Application: Encodable {
         let application: ApplicationID
@@ -160,16 +160,16 @@ struct LeaseDetails: Encodable {
     init(_ status: AgentStatus, at now: Instant) {
         agent = status.agent
         region = status.region
-        applications = status.guardians.map { guardian in
+        applications = status.guardians.map { holder in
             Application(
-                application: guardian.application,
-                epoch: guardian.epoch.rawValue,
-                active: guardian.isActive(at: now),
-                fenced: guardian.isFenced,
-                leaseRemainingMilliseconds: guardian.leaseRemaining(at: now)?.wholeMilliseconds,
-                margin: guardian.margin,
-                timesFoundOpen: guardian.timesFoundOpen,
-                unplannedClosings: guardian.unplannedClosings
+                application: holder.application,
+                epoch: holder.epoch.rawValue,
+                active: holder.isActive(at: now),
+                fenced: holder.isFenced,
+                leaseRemainingMilliseconds: holder.leaseRemaining(at: now)?.wholeMilliseconds,
+                margin: holder.margin,
+                timesFoundOpen: holder.timesFoundOpen,
+                unplannedClosings: holder.unplannedClosings
             )
         }
     }

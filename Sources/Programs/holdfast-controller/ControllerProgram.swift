@@ -18,7 +18,7 @@ import OnCallCalendars
 import Endpoints
 import TLS
 
-/// holdfast-controller: watches, votes, and as leader acts.
+/// holdfast-controller: monitors, votes and, as leader, runs recovery.
 @main
 struct ControllerProgram: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -55,7 +55,7 @@ struct ControllerProgram: AsyncParsableCommand {
         logger.warn(of: tls)
         let supervisor = SystemdServiceManager()
         let store = try await ControllerStore.open(place, under: supervisor, logger: logger)
-        let shelf = file.backupDirectory.map { BackupRotation($0.path, cluster: place.cluster) }
+        let rotation = file.backupDirectory.map { BackupRotation($0.path, cluster: place.cluster) }
         let server = try await AgentServer.listen(
             AgentServer.Configuration(cluster: place.cluster, host: address.host, port: address.port),
             tls: tls,
@@ -98,7 +98,7 @@ struct ControllerProgram: AsyncParsableCommand {
             metrics.add(HostResource.disks(of: [(place.dataDirectory.path, "this controller stops")]))
         }
         try await untilStopped(
-            run: { try await store.run(keeping: shelf, logger: logger) { try await controller.run() } },
+            run: { try await store.run(keeping: rotation, logger: logger) { try await controller.run() } },
             stop: {
                 supervisor.stopping()
                 await controller.leave()
@@ -120,7 +120,7 @@ struct ControllerProgram: AsyncParsableCommand {
         try await store.close()
     }
 
-    /// A controller is needed without its metrics too, when another program has their port.
+    /// The controller must keep running without metrics if their port is in use.
     private func serve(
         metricsOf controller: Controller,
         at place: NetworkAddress,
@@ -135,7 +135,7 @@ struct ControllerProgram: AsyncParsableCommand {
         }
     }
 
-    /// The pages behind links. A controller is needed without them too, when their port or their certificate cannot be used.
+    /// Serves the acknowledgement links. The controller must keep running if their port or certificate is unusable.
     private func serve(
         _ keys: ControllerKeys.LinksConfiguration?,
         _ links: PageLinks?,

@@ -12,7 +12,8 @@ enum ControllerStore {
     case sqlite(SQLiteCoordinationStore)
     case etcd(EtcdCoordinationStore, SQLiteJournalCopy)
 
-    /// Takes the lock on the data directory. An etcd is first asked when the controller registers, unless the store moves there now.
+    /// Takes the lock on the data directory. etcd is first contacted when the controller registers, unless the store
+    /// moves there now.
     static func open(
         _ file: ControllerFile,
         under supervisor: any ServiceManager,
@@ -47,7 +48,7 @@ enum ControllerStore {
         return .etcd(store, copy)
     }
 
-    /// Returns whether there was a store to move.
+    /// Returns whether there was a store to migrate.
     private static func move(
         _ directory: StoreDirectory,
         into settings: EtcdSettings,
@@ -81,7 +82,7 @@ enum ControllerStore {
 
     /// Runs the store and its backups beside the controller, until one of them ends.
     func run(
-        keeping shelf: BackupRotation?,
+        keeping rotation: BackupRotation?,
         logger: Logger,
         beside body: @escaping @Sendable () async throws -> Void
     ) async throws {
@@ -90,19 +91,19 @@ enum ControllerStore {
                 group.addTask { try await store.run() }
                 group.addTask { try await store.probeMembers(besideCopyIn: copy.place) }
             }
-            if let shelf { group.addTask { try await keep(shelf, logger) } }
+            if let rotation { group.addTask { try await keep(rotation, logger) } }
             group.addTask { try await body() }
             _ = try await group.next()
             group.cancelAll()
         }
     }
 
-    private func keep(_ shelf: BackupRotation, _ logger: Logger) async throws {
-        var shelf = shelf
+    private func keep(_ rotation: BackupRotation, _ logger: Logger) async throws {
+        var rotation = rotation
         let time = SystemTime()
         while true {
             try await time.sleep(until: time.now.instant + BackupRotation.period)
-            do throws(PortError) { try await shelf.renew(from: backups, at: time.wall) } catch {
+            do throws(PortError) { try await rotation.renew(from: backups, at: time.wall) } catch {
                 logger.error("no backup was taken", metadata: ["reason": "\(error)"])
             }
         }
@@ -127,7 +128,7 @@ enum ControllerStore {
 }
 
 extension ControllerFile {
-    /// The same for all processes that the lock on this data directory keeps apart, and another on a clone of the host.
+    /// Equal for all processes that this data directory's lock mutually excludes, and different on a clone of the host.
     var instance: String? {
         guard let boot = try? BootID.current(), let directory = StoreDirectory(dataDirectory.path).fileNumber else {
             return nil

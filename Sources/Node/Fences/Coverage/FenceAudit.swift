@@ -10,11 +10,11 @@ import PostgreSQL
 
 /// Measures whether one fence does what it promises: who can bypass it, and whether a server of this host commits while it is closed.
 package actor FenceAudit {
-    /// What it has found.
+    /// The audit's results.
     package struct Findings: Hashable, Sendable {
         /// How clients can go on writing while the fence is closed, each with its fix.
         package var gaps: [String] = []
-        /// Why that cannot be told.
+        /// Why coverage cannot be determined.
         package var blindSpots: [String] = []
         package var breach: FenceBreach?
 
@@ -44,7 +44,7 @@ package actor FenceAudit {
         let probe: ActivityProbe
         let coverage: ServerCoverage?
         let splitBrain: SplitBrainGuard?
-        /// What a server does not tell now is as it was known before.
+        /// The last findings, which remain in effect while the server does not respond.
         var known = Findings()
     }
 
@@ -57,7 +57,7 @@ package actor FenceAudit {
     ///   - definition: what it was made of.
     ///   - databases: all that agent.yaml defines.
     ///   - environment: variables that may contain connection strings.
-    ///   - guarding: `nil` where nothing may be changed.
+    ///   - guarding: `nil` if nothing may be changed.
     package init(
         of fence: any Fence,
         _ definition: FenceDefinition,
@@ -102,7 +102,7 @@ package actor FenceAudit {
     private func review(_ server: Server) async -> Findings? {
         let (asked, probe) = (clock.instant, server.probe)
         let sample: @Sendable () async -> ServerActivity? = {
-            await DedicatedThread.run { () -> ServerActivity? in try? probe.sample(within: Self.patience) }
+            await DedicatedThread.run { () -> ServerActivity? in try? probe.sample(within: Self.timeout) }
         }
         let sampled = if let splitBrain = server.splitBrain { await splitBrain.review(sample) } else { await sample() }
         guard let activity = sampled, let coverage = server.coverage else { return nil }
@@ -114,7 +114,7 @@ package actor FenceAudit {
         )
     }
 
-    private static let patience = Duration.seconds(5)
+    private static let timeout = Duration.seconds(5)
 }
 
 extension FenceAudit.Guarding {
@@ -135,11 +135,11 @@ extension FenceAudit.Guarding {
         }
         guard let order, let application = database.server?.application else { return nil }
         return SplitBrainGuard(order) { [status] in
-            guard let guardian = status.guardian(of: application), guardian.epoch > 0 else { return .undecided }
-            guard let since = guardian.fencedSince else { return guardian.leaseEnd == nil ? .undecided : .holdsLease }
+            guard let holder = status.guardian(of: application), holder.epoch > 0 else { return .undecided }
+            guard let since = holder.fencedSince else { return holder.leaseEnd == nil ? .undecided : .holdsLease }
             // Another agent of the region may keep a fence inside the database open.
-            return fence.kind == .postgres && !guardian.isDeposed
-                ? .undecided : .fenced(since: since, isDeposed: guardian.isDeposed)
+            return fence.kind == .postgres && !holder.isDeposed
+                ? .undecided : .fenced(since: since, isDeposed: holder.isDeposed)
         }
     }
 }
@@ -167,7 +167,7 @@ extension DatabaseDefinition {
         fence.kind == .nftables && server != nil && connection(named: name, in: environment)?.usesSocket == true
     }
 
-    /// `nil` where it cannot be read.
+    /// `nil` if it cannot be read.
     package func connection(named name: DatabaseName, in environment: [String: String]) -> ConnectionString? {
         (try? place.connectionString(of: name, in: environment)).flatMap { try? ConnectionString($0) }
     }

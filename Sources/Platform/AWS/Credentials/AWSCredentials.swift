@@ -21,7 +21,7 @@ package struct AWSCredentials: Equatable, Sendable {
     ]
 }
 
-/// Where to look for credentials. It is done for each request, so that renewed ones need no restart.
+/// Where to find credentials. They are resolved for each request, so that rotating them needs no restart.
 package enum AWSCredentialSource: Hashable, Sendable {
     /// Wherever the AWS command line looks for them.
     case environment
@@ -29,7 +29,7 @@ package enum AWSCredentialSource: Hashable, Sendable {
     case file(String, profile: String)
 }
 
-/// Credentials for a while.
+/// Credentials that expire.
 struct TemporaryCredentials: Equatable, Sendable {
     let credentials: AWSCredentials
     /// When they expire; `nil` where that is not said.
@@ -39,31 +39,32 @@ struct TemporaryCredentials: Equatable, Sendable {
 }
 
 extension TemporaryCredentials {
-    /// Reads what an instance, a container or a program says (Amazon EC2 User Guide, "Retrieve security credentials from instance
-    /// metadata"; AWS SDKs and Tools Reference Guide, "Process credential provider").
+    /// Parses the credentials from an instance, a container or a program (Amazon EC2 User Guide, "Retrieve security
+    /// credentials from instance metadata"; AWS SDKs and Tools Reference Guide, "Process credential provider").
     ///
     /// - Returns: `nil` for anything without credentials.
     init?(json answer: [UInt8]) {
-        guard let lent = try? JSONDecoder().decode(Answer.self, from: Data(answer)), lent.version ?? 1 == 1 else {
+        guard let temporary = try? JSONDecoder().decode(Answer.self, from: Data(answer)), temporary.version ?? 1 == 1
+        else {
             return nil
         }
-        let end = lent.expiration.flatMap { Timestamp(ofAWS: $0) }
-        guard end != nil || lent.expiration == nil else { return nil }
+        let end = temporary.expiration.flatMap { Timestamp(ofAWS: $0) }
+        guard end != nil || temporary.expiration == nil else { return nil }
         let credentials = AWSCredentials(
-            accessKey: lent.accessKeyId,
-            secretKey: Secret(lent.secretAccessKey),
-            sessionToken: (lent.token ?? lent.sessionToken).map { Secret($0) }
+            accessKey: temporary.accessKeyId,
+            secretKey: Secret(temporary.secretAccessKey),
+            sessionToken: (temporary.token ?? temporary.sessionToken).map { Secret($0) }
         )
         self.init(credentials: credentials, end: end)
     }
 
-    /// Reads what the token service says (AWS Security Token Service API Reference, "Credentials").
+    /// Parses an STS response (AWS Security Token Service API Reference, "Credentials").
     ///
     /// - Returns: `nil` for anything without credentials.
     init?(xml answer: [UInt8]) {
-        guard let lent = XMLNode(answer)?.first("Credentials"), let id = lent["AccessKeyId"],
-            let secret = lent["SecretAccessKey"], let token = lent["SessionToken"],
-            let end = lent["Expiration"].flatMap({ Timestamp(ofAWS: $0) })
+        guard let temporary = XMLNode(answer)?.first("Credentials"), let id = temporary["AccessKeyId"],
+            let secret = temporary["SecretAccessKey"], let token = temporary["SessionToken"],
+            let end = temporary["Expiration"].flatMap({ Timestamp(ofAWS: $0) })
         else { return nil }
         let credentials = AWSCredentials(accessKey: id, secretKey: Secret(secret), sessionToken: Secret(token))
         self.init(credentials: credentials, end: end)

@@ -63,7 +63,8 @@ final class ControllerConnection: ChannelInboundHandler {
             )
         }
         controller = found
-        // In this order, a hello that changes now is said in one way or the other. Messages are sent on a later turn.
+        // This ordering ensures that a concurrently changed hello is sent either way. Messages are sent on a later
+        // event loop tick.
         connector.acceptMessages()
         context?.writeAndFlush(wrapOutboundOut(.agent(.hello(parts.introduction.hello))), promise: nil)
         lastSign = .now()
@@ -226,7 +227,7 @@ struct AgentOutbox {
         switch message {
         case .report(let newer): report = newer
         case .hookOutput, .hookStatus, .hello, .bye:
-            if messages.count >= Self.mostMessages { makeRoom() }
+            if messages.count >= Self.mostMessages { evict() }
             messages.append(message)
         }
         return true
@@ -243,7 +244,7 @@ struct AgentOutbox {
         return report.map { .report($0) }
     }
 
-    private mutating func makeRoom() {
+    private mutating func evict() {
         let output = messages.firstIndex { if case .hookOutput = $0 { true } else { false } }
         messages.remove(at: output ?? 0)
     }

@@ -7,17 +7,17 @@ import Ports
 import Synchronization
 import TLS
 
-/// The connections of one event loop. Other threads post orders, which are carried out in batches: many messages need
+/// The connections of one event loop. Other threads post commands, which are executed in batches: many messages need
 /// only one wake-up, and one flush for each connection.
 final class ConnectionLoop: ReadResuming {
-    private struct Orders {
+    private struct Commands {
         var waiting: [LoopCommand] = []
         var dropped = 0
     }
 
     let eventLoop: any EventLoop
     private let logger: Logger
-    private let orders = Mutex(Orders())
+    private let commands = Mutex(Commands())
     private let connections: NIOLoopBoundBox<[ConnectionID: ServerConnection]>
 
     init(eventLoop: any EventLoop, logger: Logger) {
@@ -26,20 +26,20 @@ final class ConnectionLoop: ReadResuming {
         connections = .makeBoxSendingValue([:], eventLoop: eventLoop)
     }
 
-    /// Carries out all orders and the last one at once: the process is about to end.
+    /// Immediately executes all pending commands and this final one: the process is about to exit.
     func close(with refusal: Refusal) {
         post(.closeAll(refusal))
         eventLoop.execute { self.carryOut() }
     }
 
-    func post(_ order: LoopCommand) {
-        let isFirst = orders.withLock { orders in
-            guard orders.waiting.count < Self.mostOrders else {
-                orders.dropped += 1
+    func post(_ command: LoopCommand) {
+        let isFirst = commands.withLock { commands in
+            guard commands.waiting.count < Self.mostCommands else {
+                commands.dropped += 1
                 return false
             }
-            orders.waiting.append(order)
-            return orders.waiting.count == 1
+            commands.waiting.append(command)
+            return commands.waiting.count == 1
         }
         if isFirst { eventLoop.scheduleTask(in: Self.gatheringTime) { self.carryOut() } }
     }
@@ -47,9 +47,10 @@ final class ConnectionLoop: ReadResuming {
     func soon(_ deliver: @escaping @Sendable () -> Void) {
         let end = NIODeadline.now() + Self.rest
         eventLoop.scheduleTask(in: Self.gatheringTime, deliver)
-        guard eventLoop.inEventLoop, connections.value.count >= Self.crowd else { return }
+        guard eventLoop.inEventLoop, connections.value.count >= Self.gatheringThreshold else { return }
         eventLoop.execute {
-            // Blocks the event loop on purpose: what arrives meanwhile is read at once. After much other work there is no time left for it.
+            // Deliberately blocks the event loop, so that what arrives meanwhile is read in one batch. A busy loop has
+            // no time left to sleep.
             let rest = end - .now()
             if rest > .zero { usleep(UInt32(rest.nanoseconds / 1000)) }
         }
@@ -59,13 +60,13 @@ final class ConnectionLoop: ReadResuming {
     /// is passed on together.
     private static let gatheringTime = TimeAmount.milliseconds(4)
     /// With so many connections the event loop sleeps for most of the gathering time.
-    private static let crowd = 1000
+    private static let gatheringThreshold = 1000
     private static let rest = TimeAmount.milliseconds(3)
 
     func resumeReading() { post(.resumeReading) }
 
-    /// Far more than the answers to one report of every connection. An event loop that is so far behind is stuck.
-    private static let mostOrders = 262_144
+    /// Far more than the responses to one report of every connection. An event loop that is so far behind is stuck.
+    private static let mostCommands = 262_144
 }
 
 // MARK: - On the event loop
@@ -75,19 +76,19 @@ extension ConnectionLoop {
     func remove(_ id: ConnectionID) { connections.value[id] = nil }
 
     private func carryOut() {
-        let (waiting, dropped) = orders.withLock { orders in
-            defer { orders = Orders() }
-            return (orders.waiting, orders.dropped)
+        let (waiting, dropped) = commands.withLock { commands in
+            defer { commands = Commands() }
+            return (commands.waiting, commands.dropped)
         }
         if dropped > 0 { logger.error("an event loop is stuck: orders dropped", metadata: ["count": "\(dropped)"]) }
         var written: Set<ConnectionID> = []
-        for order in waiting { carryOut(order, &written) }
+        for command in waiting { carryOut(command, &written) }
         for id in written { connections.value[id]?.flush() }
     }
 
-    private func carryOut(_ order: LoopCommand, _ written: inout Set<ConnectionID>) {
+    private func carryOut(_ command: LoopCommand, _ written: inout Set<ConnectionID>) {
         let connections = connections.value
-        switch order {
+        switch command {
         case .send(let message, let id):
             guard let connection = connections[id] else { return }
             connection.write(message)
@@ -101,7 +102,7 @@ extension ConnectionLoop {
     }
 }
 
-/// Orders of other threads to the connections of an event loop.
+/// Commands from other threads to the connections of an event loop.
 enum LoopCommand: Sendable {
     case send(ControllerMessage, ConnectionID)
     case answer(OperatorRequest.ID, ChunkSequence)
