@@ -14,28 +14,29 @@ extension AgentMachine {
         case hostMeasured(HostReport)
         /// The host was suspended and has resumed.
         case hostResumed
-        /// agent.yaml has got a fence since the start.
+        /// A fence was added to agent.yaml after startup.
         case fenceAdded(FenceDescription, closedAgainEvery: Duration)
-        /// For each application, the hooks of promotions that need no port of its fence: it stays closed until they have run.
+        /// For each application, the promotion hooks that need none of its fenced ports. The fence stays closed until
+        /// they have run.
         case promotionsChanged([ApplicationID: Set<HookName>])
-        /// A fence that was closed has been closed again; what that has shown.
+        /// The result of re-closing a fence that was already closed.
         case fenceClosedAgain(ApplicationID, ClosedAgain)
-        /// Time has gone on; comes several times a report.
+        /// A timer tick; arrives several times per report interval.
         case ticked
     }
 
-    /// The effects of an agent. Those for one application's fence and memory are carried out one after the other, except that
-    /// closing and extending do not wait for the disk.
+    /// The effects of an agent. Those on one application's fence and saved state run serially, except that closing and
+    /// extending do not wait for the disk.
     package enum Effect: Sendable {
         case run(CheckKey, AssignedCheck)
         /// To one controller, or to all.
         case send(AgentMessage, to: ControllerID?)
-        /// Keep on disk, before anything that follows.
+        /// Persist before any later effect.
         case remember(HighestSeen)
-        /// Keep for a successor of this process, before anything that follows.
+        /// Persist for a successor of this process, before any later effect.
         case saveLeaseForSuccessor(InheritedLease?, of: ApplicationID)
         case close(ApplicationID)
-        /// Close once more what is closed; ends with ``Event/fenceClosedAgain(_:_:)``.
+        /// Re-close a closed fence; answered by ``Event/fenceClosedAgain(_:_:)``.
         case closeAgain(ApplicationID)
         case open(ApplicationID, until: Instant)
         case extend(ApplicationID, until: Instant)
@@ -45,7 +46,7 @@ extension AgentMachine {
         case stopHook(HookKey)
     }
 
-    /// One check as it runs here.
+    /// Identifies one check on this agent.
     package struct CheckKey: Hashable, Comparable, Sendable {
         package var application: ApplicationID
         package var check: CheckID
@@ -63,13 +64,13 @@ extension AgentMachine {
     }
 }
 
-/// The settings of an agent, from its configuration and its memory.
+/// The settings of an agent, from its configuration and its saved state.
 package struct AgentSettings: Sendable {
     package var id: AgentID
     package var region: RegionID
     package var fences: [FenceDescription]
     package var recollection: SavedLeaseState
-    /// How often closed fences are closed again; one that is not named is not.
+    /// The interval at which closed fences are re-closed. Fences without an entry are never re-closed.
     package var closingsAgain: [ApplicationID: Duration]
 
     package init(

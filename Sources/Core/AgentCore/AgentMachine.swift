@@ -1,10 +1,10 @@
 import Domain
 
-/// Everything one agent decides: when to check and to report, when writes are possible, and which orders are stale.
+/// Everything one agent decides: when to check and to report, when writes are possible, and which requests are stale.
 package struct AgentMachine: Sendable {
     package let settings: AgentSettings
     package private(set) var guardians: SortedDictionary<ApplicationID, LeaseHolder> = [:]
-    /// The highest epoch and term seen for each application: an order from a lower one is refused (rule S3).
+    /// The highest epoch and term seen for each application: a request with a lower one is refused (rule S3).
     private var seen: [ApplicationID: HighestSeen]
     /// When each closed fence is to be closed again.
     private var watches: SortedDictionary<ApplicationID, FenceWatch> = [:]
@@ -13,11 +13,11 @@ package struct AgentMachine: Sendable {
     private var observerRole = ObserverRole()
     private var reportEvery = Detection().reportEvery
     private var reportDue: Instant?
-    /// No change of a check is reported before.
+    /// The earliest time for the next report of a status change.
     private var nextChangeReport = Instant.boot
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
-    /// The controller that ordered each hook: it gets the result.
+    /// The controller that requested each hook, and so receives its result.
     private var hookOwners: [HookKey: (controller: ControllerID, order: HookRequest)] = [:]
     private var promotions: [ApplicationID: Set<HookName>] = [:]
 
@@ -51,7 +51,7 @@ package struct AgentMachine: Sendable {
         watches[application] = period.map { FenceWatch(every: $0) }
     }
 
-    /// Orders are to be carried out in the order given.
+    /// The returned effects must be carried out in order.
     package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
         switch event {
         case .started: return start(at: now)
@@ -133,7 +133,8 @@ package struct AgentMachine: Sendable {
         return [.send(.report(report), to: nil)]
     }
 
-    /// One more than usual. The next one comes when it would have come: controllers may hear of the epoch only after this.
+    /// Sends an extra report without moving the next regular one: controllers may learn of the epoch only after this
+    /// report.
     private mutating func reportBetween(at now: Instant) -> [Effect] {
         let due = reportDue
         defer { reportDue = due }
@@ -150,7 +151,7 @@ package struct AgentMachine: Sendable {
 
     // MARK: Checks
 
-    /// Of the same version, an older controller may have assigned only a part.
+    /// For the same version, an older controller may have assigned only some of the checks.
     private mutating func adopt(_ assignment: CheckAssignment, at now: Instant) {
         guard (assignment.version, assignment.checks.count) > (assignmentVersion, checks.count) else { return }
         assignmentVersion = assignment.version
@@ -159,7 +160,7 @@ package struct AgentMachine: Sendable {
         checks = [:]
         for (index, assigned) in assignment.checks.prefix(AgentReport.mostChecks).enumerated() {
             let key = CheckKey(assigned)
-            // A start a little apart from each other keeps the load even.
+            // Staggered starts keep the load even.
             let period = period(of: assigned)
             let isSlow = period > Self.longestFirstWait
             let wait = isSlow ? firstWait(of: key, period) : period * index / max(1, assignment.checks.count)
@@ -168,20 +169,20 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    /// How often it runs here.
+    /// The check's interval on this agent.
     private func period(of assigned: AssignedCheck) -> Duration {
         assigned.subject == settings.region ? assigned.every : assigned.every * observerRole.turns
     }
 
-    /// People want to know soon what an hourly check says. It may cost much, and thousands of agents get it at once: each begins at a moment
-    /// of its own. What others look at more often has time.
+    /// Operators want the first result of an hourly check soon. But it may be expensive, and thousands of agents get it
+    /// at once, so each adds its own jitter. A check that observers run more often can wait a full interval.
     private func firstWait(of key: CheckKey, _ period: Duration) -> Duration {
         let share = "\(settings.id) \(key.application) \(key.check) \(key.subject)".fingerprint % 1000
         let isShared = key.subject != settings.region && observerRole.turns > 1
         return (isShared ? period : Self.longestFirstWait) * Int(share) / 1000
     }
 
-    /// From now on this agent looks at other regions as often as their checks say.
+    /// From now on this agent probes other regions at the checks' full rate.
     private mutating func beginToObserve(at now: Instant) {
         let count = checks.count
         for (index, key) in checks.keys.enumerated() where key.subject != settings.region {
@@ -198,7 +199,7 @@ package struct AgentMachine: Sendable {
         guard let period = checks[key].map({ period(of: $0.assigned) }) else { return [] }
         let assigned = checks.change(key) { check in
             check.isRunning = true
-            // Runs that were missed because the last one was slow are not caught up: results in a row have to span some time.
+            // Runs missed because the last one was slow are skipped: consecutive results must span some time.
             let next = check.due + period
             check.due = next > now ? next : now + period
             return check.assigned
@@ -214,8 +215,9 @@ package struct AgentMachine: Sendable {
         return hasChanged == true ? reportChange(at: now) : []
     }
 
-    /// A change of status is reported at once. But each report has all checks, and hundreds may change together: a report for each would
-    /// keep controllers from granting. So after one, a large agent gathers the next changes for a millisecond a check.
+    /// A status change is reported at once. But each report carries all checks, and hundreds may change together: one
+    /// report per change would keep controllers from granting. So after the first, an agent with many checks batches
+    /// further changes for one millisecond per check.
     private mutating func reportChange(at now: Instant) -> [Effect] {
         guard checks.count > Self.mostUngatheredChecks, now < nextChangeReport else {
             nextChangeReport = now + .milliseconds(checks.count)
@@ -255,7 +257,7 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    /// Where an epoch of this region begins, its leases are asked for at once: clients wait for them.
+    /// When a new epoch starts in this region, its leases are requested at once, because clients are waiting.
     private mutating func handle(_ ack: ReportAck, from controller: ControllerID, at now: Instant) -> [Effect] {
         guard ack.process == settings.recollection.process else { return [] }
         if observerRole.take(ack, at: now) { beginToObserve(at: now) }
@@ -275,12 +277,12 @@ package struct AgentMachine: Sendable {
         return hasBegun ? effects + reportBetween(at: now) : effects
     }
 
-    /// Why an order is not carried out, or no longer (rule S3); `nil` if it is.
+    /// Why a hook request is stale and must not run or continue (rule S3); `nil` if it may.
     package func refusal(of order: HookRequest) -> Refusal? {
         order.refusal(by: seen[order.application] ?? HighestSeen(application: order.application))
     }
 
-    /// Of a new epoch the leader's first order may tell before any answer does.
+    /// The leader's first hook request may announce a new epoch before any ack does.
     private mutating func handle(_ order: HookRequest, from controller: ControllerID, at now: Instant) -> [Effect] {
         var known = seen[order.application] ?? HighestSeen(application: order.application)
         if let refusal = refusal(of: order) {
@@ -306,7 +308,7 @@ package struct AgentMachine: Sendable {
             + [.sendAfterFence(order.application, .hookStatus(status), to: owner?.controller)]
     }
 
-    // MARK: Guardians
+    // MARK: Lease holders
 
     private mutating func inform(
         guardianOf application: ApplicationID,
@@ -320,7 +322,7 @@ package struct AgentMachine: Sendable {
         guard let (before, orders, after) = informed else { return [] }
         let effects = carryOut(orders, of: application)
         watches.change(application) { $0.follow(after, from: before, at: now) }
-        // Reported at once, because a controller waits for it before it votes, or a person before the next step.
+        // Reported at once: a controller waits for it before voting, and an operator before the next step.
         return before == after ? effects : effects + reportFence(of: application, at: now)
     }
 
@@ -377,7 +379,7 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    /// The host stood still: in that time no lease was counted and no fence was watched.
+    /// The host was paused: meanwhile no lease timer ran and no fence was monitored.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
         let fencing = guardians.keys.flatMap { inform(guardianOf: $0, .hostPaused, at: now) }
         for application in watches.keys { watches[application]?.bringForward(to: now) }
@@ -386,7 +388,7 @@ package struct AgentMachine: Sendable {
 }
 
 extension HookRequest {
-    /// Why an order is stale; `nil` if it is not.
+    /// Why the request is stale; `nil` if it is not.
     fileprivate func refusal(by known: HighestSeen) -> Refusal? {
         if term < known.term, !isPlanted(.staleTermsAreObeyed) {
             return Refusal(.staleTerm, "term \(term) is over; this agent has had orders of term \(known.term)")
@@ -398,10 +400,10 @@ extension HookRequest {
     }
 }
 
-/// When one closed fence is closed again.
+/// The schedule for re-closing one closed fence.
 struct FenceWatch: Sendable {
     let every: Duration
-    /// When it is closed again; `nil` while it is not closed, and while it is being closed again.
+    /// The next re-close; `nil` while the fence is not closed, or a re-close is in progress.
     private(set) var due: Instant?
 
     init(every: Duration) { self.every = every }
@@ -433,16 +435,16 @@ struct FenceWatch: Sendable {
     mutating func bringForward(to now: Instant) { due = due.map { min($0, now) } }
 }
 
-/// How often an agent looks at other regions: as often as the controller wants that wants most.
+/// How often an agent probes other regions: at the highest rate that any controller requests.
 struct ObserverRole: Sendable {
-    /// It runs their checks only every so many times.
+    /// Checks of other regions run only once in this many intervals.
     private(set) var turns = 1
     private var isObserverUntil = Instant.boot
 
-    /// Longer than a controller takes to restart, and to hear again who is there.
+    /// Longer than a controller needs to restart and rediscover its agents.
     private static let patience = Duration.seconds(60)
 
-    /// - Returns: whether it looks every time from now on, and did not before.
+    /// - Returns: whether the agent has just become an observer, which probes at the full rate.
     mutating func take(_ ack: ReportAck, at now: Instant) -> Bool {
         let before = turns
         if ack.outsideTurns <= 1 {

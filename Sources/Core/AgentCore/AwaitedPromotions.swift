@@ -1,8 +1,9 @@
 import Domain
 
-/// The promotions on a guardian's host that its fence stays closed for: clients must not reach a target while it is still a standby.
+/// The promotions on a lease holder's host that keep its fence closed: clients must not reach a target while it is
+/// still a standby.
 ///
-/// Controllers learn of the runbook's progress at different moments. So within an epoch the set only shrinks.
+/// Controllers learn of the runbook's progress at different times, so within an epoch the set only shrinks.
 struct AwaitedPromotions: Hashable, Sendable {
     private var epoch: Epoch = 0
     /// `nil` until a controller has named them.

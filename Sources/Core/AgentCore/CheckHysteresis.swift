@@ -1,8 +1,9 @@
 import Domain
 
-/// Makes one status out of many results: `down` after several bad ones in a row, `up` after several good ones.
+/// Debounces check results into a status: `down` after several consecutive failures, `up` after several consecutive
+/// passes.
 ///
-/// It takes more good results to come up than bad ones to go down, so a check that flaps stays down (failure F9).
+/// Coming up takes more results than going down, so a flapping check stays down (failure F9).
 package struct CheckHysteresis: Hashable, Sendable {
     package let downAfter: Int
     package let upAfter: Int
@@ -10,10 +11,10 @@ package struct CheckHysteresis: Hashable, Sendable {
     package private(set) var hasBeenUp = false
     package private(set) var latest: Observation?
     package private(set) var latestAt: Instant?
-    /// When the unbroken run of bad results began.
+    /// When the current streak of failures began.
     package private(set) var badSince: Instant?
     private var run = 0
-    /// It went down and has not been up since, even if some runs in between were impossible.
+    /// The check went down and has not been up since, even if it could not be run at times.
     private var isRecovering = false
 
     package init(downAfter: Int, upAfter: Int) {
@@ -21,7 +22,7 @@ package struct CheckHysteresis: Hashable, Sendable {
         self.upAfter = max(1, upAfter)
     }
 
-    /// Takes the next result. One that could not be had breaks every run and proves nothing.
+    /// Records the next result. A check that could not be run resets the streak and proves nothing.
     ///
     /// - Returns: whether the status changed.
     package mutating func take(_ observation: Observation, at now: Instant) -> Bool {
@@ -53,7 +54,7 @@ package struct CheckHysteresis: Hashable, Sendable {
     private var requiredForUp: Int { isRecovering ? upAfter : 1 }
 }
 
-/// A check as an agent runs it: what it is, when it runs next, and what its results have come to.
+/// An assigned check with its schedule and current status.
 struct RunningCheck: Sendable {
     var assigned: AssignedCheck
     var hysteresis: CheckHysteresis

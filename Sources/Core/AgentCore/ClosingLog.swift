@@ -1,6 +1,6 @@
 import Domain
 
-/// What a guardian remembers of the times that its fence closed without a move.
+/// The times a lease holder's fence closed without a move.
 struct ClosingLog: Hashable, Sendable {
     private struct Closing: Hashable {
         var cause: UnplannedClosings.Cause

@@ -8,8 +8,9 @@ package struct LeaseHolder: Sendable {
     package enum FenceState: Hashable, Sendable {
         /// Writes are impossible. Goes to `opening` or `withheld` with a lease.
         case fenced(since: ReportNumber)
-        /// It holds the lease, and keeps the fence closed until its host's database is promoted. It does not count as fenced: the lease
-        /// is stored, and may open the fence at any time. Goes to `opening`, or to `closing` without a lease.
+        /// The lease is held, but the fence stays closed until the host's database is promoted. This does not count as
+        /// fenced: the lease is stored, and may open the fence at any time. Goes to `opening`, or to `closing` without
+        /// a lease.
         case withheld
         /// The fence is being lifted; writes may be possible. Goes to `open`, or to `closing` without a lease.
         case opening
@@ -26,25 +27,26 @@ package struct LeaseHolder: Sendable {
         case answered(controller: ControllerID, report: ReportNumber, LeaseAnswer)
         /// The fence has closed: writes are impossible.
         case fenceClosed
-        /// The fence, closed as far as was known, was found open and is closed again.
+        /// The fence was believed closed, was found open, and has been closed again.
         case fenceFoundOpen
-        /// The fence was asked to open, or to stay open, and lets writes through until then; `nil` if it does not.
+        /// The result of `open` or `extend`: the deadline until which the fence lets writes through; `nil` if it does
+        /// not.
         case fenceOpened(until: Instant?)
-        /// A renewal has found that the fence's permission had run out for a moment.
+        /// A renewal found that the fence's deadline had briefly expired.
         case fenceLapsed
         /// The hook of a promotion has succeeded on this host.
         case promoted(HookName, Epoch)
-        /// The host did not run for a while, so that its clock cannot be trusted to have counted the lease.
+        /// The host was paused, so its clock may not have counted down the lease.
         case hostPaused
         /// The time given by `wake` has come.
         case woken
     }
 
-    /// Orders are carried out one after the other, in the order given.
+    /// Effects must be carried out serially, in order.
     package enum Effect: Hashable, Sendable {
-        /// Keep on disk, before anything that follows.
+        /// Persist before any later effect.
         case remember(Epoch)
-        /// Keep for a successor of this process, before anything that follows; `nil` to leave it nothing.
+        /// Persist for a successor of this process, before any later effect; `nil` removes the saved lease.
         case saveLeaseForSuccessor(InheritedLease?)
         case close
         case open(until: Instant)
@@ -54,7 +56,7 @@ package struct LeaseHolder: Sendable {
 
     package let application: ApplicationID
     package let region: RegionID
-    /// The bound that this host's fence keeps; grants under a shorter one are not counted.
+    /// The time within which this host's fence is guaranteed to close. Grants with a shorter fence timeout are ignored.
     package let fenceBound: Duration
     package private(set) var fenceState: FenceState
     package private(set) var nextReport: ReportNumber
@@ -65,18 +67,18 @@ package struct LeaseHolder: Sendable {
     package private(set) var timesFoundOpen = 0
     private(set) var controllerSet: ControllerSetDescription?
     private(set) var grants: [ControllerID: HeldGrant] = [:]
-    /// The newest open proposal that this guardian knows: only grants that report its end count.
+    /// The newest proposal that this lease holder has seen open. Only grants that report it as closed count.
     private(set) var proposalHeard: ProposalNumber = 0
     private var sentAt: [ReportNumber: Instant] = [:]
-    /// Only answers to reports from this one on count: the rest are from before the fence.
+    /// Only answers to this report and later ones count: earlier reports predate the fencing.
     private(set) var firstCountingReport: ReportNumber = 1
     private var promisedUntil: Instant?
-    /// Until when the fence has confirmed that it lets writes through. What it was only asked for may not have reached the kernel.
+    /// The deadline that the fence has confirmed. One that was only requested may not have reached the kernel.
     private var confirmedUntil = Instant.boot
     private var closings = ClosingLog()
     private var promotions = AwaitedPromotions()
 
-    /// Starts fenced, unless the process before left a lease that is still alive.
+    /// Starts fenced, unless the previous process saved a lease that is still valid.
     package init(
         application: ApplicationID,
         region: RegionID,
@@ -171,7 +173,7 @@ package struct LeaseHolder: Sendable {
             count(grant, from: controller, report: report, at: now)
         }
         promotions.take(answer.awaitedPromotions, in: answer.assignment.epoch)
-        // A fence that closes on the news of a proposal or of a later epoch does so by plan.
+        // Fencing because of a new proposal or a later epoch is planned, so it is not recorded as an unplanned closing.
         if before != (highestEpoch, proposalHeard), isLifted, leaseEnd(at: now) == nil { return effects + fence() }
         return effects + review(at: now)
     }
@@ -193,7 +195,7 @@ package struct LeaseHolder: Sendable {
 
     // MARK: The fence
 
-    /// Looks at the lease again and does what follows from it.
+    /// Re-evaluates the lease and opens, extends or closes the fence accordingly.
     private mutating func review(at now: Instant) -> [Effect] {
         let end = leaseEnd(at: now)
         switch fenceState {
@@ -221,7 +223,7 @@ package struct LeaseHolder: Sendable {
         return [.saveLeaseForSuccessor(bequest(at: now)), .open(until: promise), .wake(at: promise)]
     }
 
-    /// A long lease is passed on to the fence in pieces, each when a third of the last one is over.
+    /// A long lease is passed to the fence in slices, the next one when a third of the current slice has elapsed.
     private func isDue(until end: Instant, at now: Instant) -> Bool {
         let promised = promisedUntil ?? .boot
         return end <= now + LeaseTerms.longestPromise
@@ -243,7 +245,7 @@ package struct LeaseHolder: Sendable {
         return [.close, .saveLeaseForSuccessor(nil)]
     }
 
-    /// It counts only if the fence had been open. That stopped writes by itself when its permission ended, if that was earlier.
+    /// Recorded only if the fence had been open. If its deadline expired earlier, writes stopped at that time.
     private mutating func fence(unplanned cause: UnplannedClosings.Cause, at now: Instant) -> [Effect] {
         if confirmedUntil > .boot { closings.noteClosed(by: cause, under: highestEpoch, at: min(now, confirmedUntil)) }
         return fence()
@@ -283,10 +285,10 @@ package struct LeaseHolder: Sendable {
         grants = [:]
     }
 
-    /// Every deadline was counted by a clock that stood still.
+    /// Drops all grants, because their deadlines were measured on a clock that stood still.
     ///
-    /// A fence that is closing already is not closed twice: the second end of it could come when the fence had opened between
-    /// the two, and would be taken for the end of a third.
+    /// A fence that is already closing is not closed twice: the second completion could arrive after the fence had
+    /// reopened, and be mistaken for the completion of a third close.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
         forgetGrants()
         return isLifted ? fence(unplanned: .clockJumped, at: now) : []
@@ -313,7 +315,7 @@ extension LeaseHolder.FenceState {
 }
 
 extension Assignment {
-    /// The same epoch as two controllers know it: activated if either reports so.
+    /// Merges two controllers' views of the same epoch: it is activated if either reports so.
     fileprivate func merged(with other: Assignment?) -> Assignment {
         guard let other, other.epoch == epoch else { return self }
         return Assignment(
@@ -325,10 +327,10 @@ extension Assignment {
 }
 
 extension LeaseHolder {
-    /// When the lease ends that a majority of the controllers has granted for the highest epoch; `nil` without one.
+    /// When the lease that a majority of the controllers has granted for the highest epoch expires; `nil` without one.
     ///
-    /// The majority's weakest member decides: with grants sorted by their ends, the one that completes the majority. During a
-    /// change of the controller set it takes a majority of both sets.
+    /// With grants sorted by expiry, latest first, the one that completes the majority decides. During a change of the
+    /// controller set, a majority of both sets is required.
     package func leaseEnd(at now: Instant) -> Instant? {
         guard let controllerSet, let end = leaseEnd(of: controllerSet.members, at: now) else { return nil }
         guard let outgoing = controllerSet.outgoing else { return end }
@@ -341,7 +343,7 @@ extension LeaseHolder {
         return ends.count >= needed ? ends[needed - 1] : nil
     }
 
-    /// Live grants beyond a majority; negative without a lease.
+    /// The number of valid grants beyond a majority; negative without a lease.
     package func margin(at now: Instant) -> Int {
         controllerSet?.margin { grants[$0].map { isLive($0, at: now) } ?? false } ?? -1
     }
@@ -358,7 +360,7 @@ extension LeaseHolder {
 
     private func isLive(_ grant: HeldGrant, at now: Instant) -> Bool { isCounted(grant) && grant.deadline > now }
 
-    /// Of the present epoch, and of after the newest proposal that this guardian has heard of.
+    /// Whether the grant is for the current epoch and was issued after the newest known proposal had closed.
     private func isCounted(_ grant: HeldGrant) -> Bool {
         grant.epoch == highestEpoch && grant.proposalsOver >= proposalHeard
     }
@@ -376,7 +378,7 @@ extension LeaseHolder {
         )
     }
 
-    /// This guardian's part of a report.
+    /// This lease holder's part of a report.
     package func report(at now: Instant) -> LeaseReport {
         LeaseReport(
             application: application,
@@ -391,7 +393,7 @@ extension LeaseHolder {
         )
     }
 
-    /// Until when writes are known to get through: the lease lasts, and the fence has confirmed it. `nil` if that is not so now.
+    /// Until when writes are known to get through: the lease is valid and the fence has confirmed it. `nil` if not now.
     package func openUntil(at now: Instant) -> Instant? {
         now < confirmedUntil ? leaseEnd(at: now).map { min($0, confirmedUntil) } : nil
     }
@@ -416,11 +418,11 @@ extension LeaseHolder.FenceState {
     }
 }
 
-/// A grant as a guardian counts it: with the instant at which it ends on the guardian's own clock.
+/// A grant with its expiry on the lease holder's own clock.
 struct HeldGrant: Hashable, Sendable {
     var epoch: Epoch
     var deadline: Instant
-    /// The report that it answers; zero for one that was inherited from the process before.
+    /// The report that it answers; zero if inherited from the previous process.
     var report: ReportNumber
     var proposalsOver: ProposalNumber
 }

@@ -1,9 +1,9 @@
 import Domain
 import OperatorAPI
 
-/// What is asked: the questions and orders of operators. All that changes something is written into the journal with who and why.
+/// The layer that handles operators' queries and commands. Every change is journalled with its author and reason.
 ///
-/// An order about an incident or a recovery goes to the room that has that.
+/// A command about an incident or a recovery is passed to the layer that owns it.
 struct AdminRequests: Layer {
     enum Event {
         case asked(RequestNumber, by: OperatorName, OperatorCommand, key: IdempotencyKey?)
@@ -11,7 +11,7 @@ struct AdminRequests: Layer {
     }
 
     private(set) var recovery: Recovery
-    /// Of the orders that have no answer yet.
+    /// The idempotency keys of commands that have no response yet.
     var keysUnderWay: [RequestNumber: IdempotencyKey] = [:]
 
     var alerting: Alerting { _read { yield recovery.alerting } }
@@ -106,7 +106,7 @@ struct AdminRequests: Layer {
         emitNow(.answer(request, OperatorAnswer(lacksLeader ? .noQuorumOrLeader : .done, message, body: view)))
     }
 
-    /// These two views name the leader. Without one, the operator's program asks the next controller.
+    /// These two views name the leader. Without one, the client asks the next controller.
     private func tellsOfNoLeader(_ view: OperatorView) -> Bool {
         switch view {
         case .status(let view): view.leader == nil

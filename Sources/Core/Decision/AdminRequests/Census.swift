@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-// Thousands of agents: counted, or a few of them chosen.
+// Counts and filters agents, of which there may be thousands.
 extension Monitoring {
     var census: CensusView {
         var regions: SortedDictionary<RegionID, CensusView.Region> = [:]

@@ -1,8 +1,8 @@
 import Domain
 import OperatorAPI
 
-// The joint change of the controller set (safety contract, 3.1 rule 7). A person begins it and the leader completes it
-// (`Monitoring.completeSetChange`); until then a person may cancel it.
+// The joint change of the controller set (safety contract, 3.1 rule 7). An operator begins it and the leader completes
+// it (`Monitoring.completeSetChange`); until then an operator may cancel it.
 extension AdminRequests {
     mutating func change(
         _ change: ControllerChange,
@@ -40,7 +40,7 @@ extension AdminRequests {
         answer(request, .done, "the change is cancelled; controllers are \(old.summary)")
     }
 
-    /// The reason why the change may not begin. It is refused if it would fence a guardian.
+    /// The reason why the change may not begin. It is refused if it would fence a lease holder.
     private func refusal(of change: ControllerChange, _ members: [ControllerID]) -> String? {
         let set = snapshot.controllerSet
         if set.outgoing != nil {
@@ -77,7 +77,7 @@ extension ControllerChange {
         }
     }
 
-    /// The mistake in the names of the order, if any.
+    /// The mistake in the names of the command, if any.
     fileprivate func mistake(in present: [ControllerID]) -> String? {
         switch self {
         case .add(let ids): ids.first(where: present.contains).map { "\($0) is a controller already" }
@@ -104,7 +104,7 @@ extension AdminRequests {
         }
     }
 
-    /// One line for each guardian that holds a lease now and would not hold one by these controllers alone.
+    /// One line for each lease holder that holds a lease now and would not hold one by these controllers alone.
     fileprivate func guardiansThatWouldFence(under members: [ControllerID]) -> [String] {
         let needed = ControllerSetDescription.majority(of: members)
         return monitoring.agents.values.flatMap { agent -> [String] in

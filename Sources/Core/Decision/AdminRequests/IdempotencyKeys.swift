@@ -1,11 +1,12 @@
 import Domain
 import OperatorAPI
 
-// An order with a key is carried out once. The key is committed with the order's own records, so the next leader has both or neither.
+// A command with an idempotency key is carried out once. The key is committed with the command's own records, so the
+// next leader has both or neither.
 extension AdminRequests {
-    /// Whether the order is to be looked at. If not, it has got its answer.
+    /// Whether the command should be processed. If not, it has already been answered.
     mutating func isNew(_ key: IdempotencyKey?, for request: RequestNumber) -> Bool {
-        // Others do nothing but point to the leader.
+        // Followers only redirect to the leader.
         guard let key, isLeader else { return true }
         guard let answer = answer(toRepetitionOf: key) else {
             keysUnderWay[request] = key
@@ -31,7 +32,7 @@ extension AdminRequests {
         return context.refusal(ofKinds: JournalKinds.access).map { OperatorAnswer(.refused, $0) }
     }
 
-    /// At the end of each event. An order that was refused may be tried again with its key.
+    /// Runs at the end of each event. A refused command may be retried with the same key.
     mutating func recordKeys() {
         guard !keysUnderWay.isEmpty else { return }
         guard isLeader else { return keysUnderWay = [:] }

@@ -2,8 +2,8 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// What a controller tells monitoring systems. A follower tells the same about applications as the leader, so that an election makes no gap.
-// No label has many values: none names an agent, an incident, an execution or a person.
+// The controller's metrics. A follower exports the same application metrics as the leader, so that an election leaves
+// no gap. No label has high cardinality: none names an agent, an incident, an execution or an operator.
 extension AdminRequests {
     var measures: Metrics {
         var metrics = Metrics(isConfirmed: isConfirmed, isLeader: isLeader)
@@ -67,7 +67,7 @@ extension AdminRequests {
         }
     }
 
-    /// Each series is there from the beginning: the first move of a kind is an increase too.
+    /// Every series exists from the start, so that the first move of a kind counts as an increase.
     private func measureMoves(in metrics: inout Metrics) {
         let moves = cluster.executions.values.filter(\.state.header.isMove)
         for kind in [ExecutionHeader.Kind.automatic, .manual] {
@@ -167,7 +167,7 @@ extension AdminRequests {
 }
 
 extension Metrics {
-    /// What a controller tells from its first moment on.
+    /// The metrics that a controller exports from startup.
     init(isConfirmed: Bool, isLeader: Bool) {
         self.init()
         gauge("controller_leader", "1 where it leads.", is: isLeader && isConfirmed)

@@ -1,8 +1,8 @@
 import Domain
 
-// Two people may have the plan's file, and one of them an older copy: the person who applies a plan hears what it takes away.
+// An operator may apply an outdated copy of the plan file, so the response lists what the new plan removes.
 extension ApplicationState {
-    /// Which parts of the plan differ, in words.
+    /// Describes which parts of the plan differ.
     func changes(by new: Plan) -> String {
         let isSame = [
             ("priority", plan.priority == new.priority), ("objectives", plan.objectives == new.objectives),
@@ -17,7 +17,7 @@ extension ApplicationState {
         return changed.isEmpty ? "it is the same as version \(planVersion)" : "it changes: \(changed)"
     }
 
-    /// What the plan in force has and the new one lacks, in words; `nil` if there is nothing.
+    /// Describes what the current plan has and the new one lacks; `nil` if nothing.
     func removals(by new: Plan) -> String? {
         let kept = Set(new.parts(withStepsOf: new))
         let gone = plan.parts(withStepsOf: new).filter { !kept.contains($0) }
@@ -31,7 +31,7 @@ extension ApplicationState {
 }
 
 extension Plan {
-    /// How a recovery would be worse by the new plan, each as the end of a sentence about that.
+    /// How the new plan would make a recovery worse, each as the end of a sentence about that plan.
     func harms(by new: Plan) -> [String] {
         let kept = Set(new.safeguards)
         let isLooser = objectives.rpo.map { old in new.objectives.rpo.map { $0 > old } ?? true } ?? false
@@ -39,7 +39,7 @@ extension Plan {
             + (isLooser ? ["allows more loss than the rpo of \(objectives.rpo?.text ?? "")"] : [])
     }
 
-    /// What a failover does for data and customers by this plan, under any names.
+    /// What a failover under this plan does for data and customers, regardless of step and scenario names.
     private var safeguards: [String] {
         let failovers = scenarios.filter { $0.movesRegion && !$0.when.verdicts.isEmpty }
         let actions = (failovers.isEmpty ? scenarios.filter(\.movesRegion) : failovers).flatMap(\.runbook).map(\.action)
@@ -61,7 +61,8 @@ extension Plan {
         return kinds.flatMap { $0 }
     }
 
-    /// All that has a name in it. Steps count only in scenarios that the other plan has too: one that is gone is said once.
+    /// All named parts. Steps count only in scenarios that the other plan also has, so a removed scenario is listed
+    /// once.
     fileprivate func parts(withStepsOf other: Plan) -> [String] {
         let steps = scenarios.filter { other.scenario($0.id) != nil }.flatMap { scenario in
             scenario.runbook.map { "step \($0.id) of \(scenario.id)" }

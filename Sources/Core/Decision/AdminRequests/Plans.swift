@@ -23,7 +23,7 @@ package struct PlanOffer: Hashable, Sendable {
     }
 }
 
-// Applying a plan, and what people should know before.
+// Applying a plan, and the warnings that precede it.
 extension AdminRequests {
     mutating func consider(_ offer: PlanOffer, for request: RequestNumber, by name: OperatorName) {
         guard let plan = offer.plan else {
@@ -57,14 +57,15 @@ extension AdminRequests {
         answer(request, .done, message, body: .planChange(view))
     }
 
-    /// Whether a channel reaches people shows only when something is sent there.
+    /// Only a test message shows whether a channel reaches anyone.
     private func trials(in plan: Plan, after state: ApplicationState?) -> [String] {
         let (new, old) = (plan.communications, state?.plan.communications.channels ?? [])
         let untried = new.channels.filter { !old.contains($0) && !new.isForCustomers($0) && $0.uses.kind != .log }
         return untried.map { "holdfast notify test \($0.id) --application \(plan.application)" }
     }
 
-    /// What was seen under the old plan proves nothing (safety contract, 3.3). During an outage people must know that.
+    /// What was seen under the old plan proves nothing (safety contract, 3.3). During an outage operators must know
+    /// that.
     private func lossOfEvidence(by state: ApplicationState) -> String? {
         let (application, region) = (state.plan.application, state.assignment.region)
         guard let verdict = monitoring.assessment(of: region, for: application)?.verdict, verdict != .healthy else {
@@ -76,7 +77,7 @@ extension AdminRequests {
             """
     }
 
-    /// A plan is not pulled from under a move, and never forgets the region that is active.
+    /// A plan cannot be replaced during a move, and must keep the active region.
     private func refusal(of plan: Plan, replacing state: ApplicationState) -> String? {
         if let open = cluster.openRecovery(of: plan.application) {
             let remedy = "if the old plan holds it up, abort it first: holdfast executions abort \(open.id) --reason …"
@@ -98,7 +99,7 @@ extension AdminRequests {
         return nil
     }
 
-    /// At night an old copy of the file is easily taken for the present one.
+    /// During an outage, an old copy of the file is easily mistaken for the current one.
     private func refusal(of plan: Plan, duringOutageOf state: ApplicationState) -> String? {
         let verdict = monitoring.assessment(of: state.assignment.region, for: plan.application)?.verdict
         let isOutage = state.lossSince != nil || verdict.map { $0 != .healthy } ?? false

@@ -1,6 +1,6 @@
 import Domain
 
-// Orders that only write into the journal: freezes, drains and follow-ups.
+// Commands that only write to the journal: freezes, drains and follow-ups.
 extension AdminRequests {
     mutating func freeze(
         _ application: ApplicationID?,

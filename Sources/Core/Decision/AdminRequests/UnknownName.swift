@@ -1,10 +1,10 @@
 import Domain
 import OperatorAPI
 
-// A command may be refused because it names something that is not there. Then people hear which name is wrong, and which one they
-// probably meant.
+// When a command is refused because it names something unknown, the response says which name is wrong and suggests the
+// likely one.
 extension ClusterState {
-    /// Adds to a refusal which of its command's names is wrong: the first that nothing has. The rest of the answer stays as it is.
+    /// Adds the command's first unknown name to a refusal. The rest of the answer is unchanged.
     package func pointOutUnknownName(among names: [CommandName], in answer: inout OperatorAnswer) {
         guard answer.refusal == nil, answer.outcome == .usage || answer.outcome == .refused else { return }
         for name in names {

@@ -141,7 +141,7 @@ extension AdminRequests {
 
     private func executions(openOnly: Bool, at now: Moment) -> [ExecutionView] {
         guard !openOnly else { return cluster.openExecutions.map { $0.view(at: now) } }
-        // By their names the tenth would stand before the second.
+        // Sorted by name, the tenth would come before the second.
         return cluster.executions.values
             .sorted { ($0.state.startedAt?.milliseconds ?? 0, $0.id) < ($1.state.startedAt?.milliseconds ?? 0, $1.id) }
             .map { $0.view(at: now) }
@@ -178,7 +178,7 @@ extension AdminRequests {
         return proposal.deadline + (.zero - state.plan.detection.proposalDeadline)
     }
 
-    /// The person whose turn it is, for colleagues who look for them.
+    /// The on-call contacts, for colleagues who need to reach them.
     private func shownOnCall(_ state: ApplicationState) -> String? {
         let alerting = alerting.peopleOnCall(for: state.plan.application)
         return alerting.isEmpty ? nil : alerting.map(\.card).joined(separator: "; ")
@@ -202,7 +202,7 @@ extension AdminRequests {
         cluster.applicationsByPriority.compactMap { cluster.applications[$0] }
     }
 
-    /// What would stop or spoil the next failover although nothing is wrong now, each with what ends it.
+    /// What would stop or spoil the next failover although nothing is wrong now, each with its fix.
     private func toDo(for state: ApplicationState, at now: Moment) -> [String] {
         if let unfinished = recovery.unfinished(state) { return [unfinished.summary] }
         // A move that is under way makes the old primary a standby at its end.

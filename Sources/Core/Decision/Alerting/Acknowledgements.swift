@@ -1,15 +1,15 @@
 import Domain
 
-/// What the leader asks the channels that know who has acknowledged a page. While no such page is open, it asks nothing.
+/// The leader's polling of channels that report acknowledgements. Nothing is polled while no such page is open.
 struct AcknowledgementWatch: Sendable {
-    /// When the next page is asked about: one after the other, so that a service is asked a few times a second at most.
+    /// When the next page is polled. Pages are polled one at a time, so a service gets at most a few requests a second.
     private(set) var dueAt = Instant.boot
     /// Those that are left in this round.
     private var round: [SentPage] = []
     private var pace = Self.interval
-    /// Until when a channel wants no questions.
+    /// Until when each channel has asked not to be polled.
     private var pauses: [Channel: Instant] = [:]
-    /// Why a channel has not answered the last question.
+    /// Why each channel's last poll failed.
     private var failures: [Channel: String] = [:]
 
     private static let interval = Duration.seconds(10)
@@ -43,7 +43,7 @@ struct AcknowledgementWatch: Sendable {
 }
 
 extension Alerting {
-    /// People acknowledge a page where they got it.
+    /// Polls for acknowledgements made in the paging service itself.
     mutating func watchAcknowledgements() {
         guard now.instant >= acknowledgements.dueAt else { return }
         if acknowledgements.isRoundOver { acknowledgements.begin(pagesToAskAbout) }
@@ -64,7 +64,7 @@ extension Alerting {
     mutating func note(_ acknowledgements: [Acknowledgement], of page: SentPage, failure: DeliveryFailure?) {
         guard isLeader else { return }
         self.acknowledgements.noteAnswer(of: page.channel, failure, at: now.instant)
-        // The service may still show earlier trouble under the same name, which someone had acknowledged.
+        // The service may still show an earlier, acknowledged incident under the same key.
         guard let incident = cluster.incidents[page.incident], incident.isUnacknowledged,
             let first = acknowledgements.first(where: { $0.at + Self.tolerableSkew >= incident.openedAt })
         else { return }
@@ -74,11 +74,11 @@ extension Alerting {
     /// How far the service's clock may be behind this one.
     private static var tolerableSkew: Duration { .seconds(60) }
 
-    /// Ends the escalation, and tells those who were paged.
+    /// Ends the escalation, and notifies those who were paged.
     ///
     /// - Parameters:
     ///   - incident: an open one.
-    ///   - person: who leads the work on it, unless someone does already.
+    ///   - person: becomes the incident commander, unless there is one.
     ///   - channel: where the page was acknowledged; `nil` for an operator's command.
     ///   - isShownThere: whether that channel shows it by itself.
     mutating func acknowledge(
@@ -106,7 +106,8 @@ extension Alerting {
         passOnLinkAcknowledgements()
     }
 
-    /// As leader, journals what the journal lacks. What a leader records may fail to be committed: then the next one gets it from here.
+    /// As leader, journals the acknowledgements that the journal lacks. They are kept here in case the commit fails, so
+    /// that the next leader gets them.
     mutating func passOnLinkAcknowledgements() {
         let taken = linkAcknowledgements
         if isLeader {
@@ -126,7 +127,7 @@ extension Alerting {
         }
     }
 
-    /// What people see who open the link in a page; `nil` for an incident that is not known.
+    /// The incident as shown behind the link in a page; `nil` if it is unknown.
     func linkedIncident(_ id: IncidentID, on channel: ChannelID, at now: Timestamp) -> LinkedIncident? {
         guard let incident = cluster.incidents[id] else { return nil }
         return LinkedIncident(
@@ -141,7 +142,7 @@ extension Alerting {
         )
     }
 
-    /// The only person who gets what is sent there; `nil` where another plan has a channel of that name for more people.
+    /// The channel's only recipient; `nil` if it has several, or another plan has a shared channel of that name.
     func reader(of channel: ChannelID) -> OperatorName? {
         let plans = cluster.applications.values.map(\.plan.communications)
         let isShared = plans.contains { plan in

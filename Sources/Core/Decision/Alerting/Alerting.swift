@@ -1,13 +1,13 @@
 import Domain
 import OperatorAPI
 
-/// Who is told: incidents, pages, the people on call, customers, follow-ups and objectives.
+/// The layer that notifies: incidents, pages, on-call, customer announcements, follow-ups and objectives.
 struct Alerting: Layer {
     enum Event {
         case electionWon
         case leadershipLost
         case planApplied(channelsBefore: [ChannelID])
-        /// An operator's word on an incident.
+        /// An operator's command on an incident.
         case ordered(OperatorCommand, RequestNumber, by: OperatorName)
         case found(Monitoring.Finding)
         case notificationEnded(PendingNotification, failure: DeliveryFailure?)
@@ -30,7 +30,7 @@ struct Alerting: Layer {
     var notifications = NotificationQueue()
     var onCall = OnCallWatch()
     var acknowledgements = AcknowledgementWatch()
-    /// Those that came by links, until the journal has them.
+    /// Acknowledgements received through links, until the journal has them.
     var linkAcknowledgements: [LinkAcknowledgement] = []
     var controllers = ControllerPages()
     var store = StoreWatch()
@@ -39,7 +39,7 @@ struct Alerting: Layer {
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
     var lossWatch = LossWatch()
-    /// When this leader last looked at what agents have on their hosts.
+    /// When this leader last checked the resources on the agents' hosts.
     var infrastructureSeenAt: Instant?
 
     var context: ControllerContext {
@@ -105,7 +105,7 @@ struct Alerting: Layer {
         pageAboutThinLeases()
         pageAboutLostGuardians()
         reviewFences()
-        // These write records that a member which waits for its upgrade could not read.
+        // These write records that a member which is not upgraded yet could not read.
         let isReadByAll = context.olderMember == nil
         if isReadByAll {
             pageAboutStore()
@@ -123,7 +123,7 @@ struct Alerting: Layer {
         sendNotifications()
     }
 
-    /// When time alone may next let a review come to something; now, while a page waits for a moment.
+    /// When the next review is due without any event; now, while a page is briefly delayed.
     var nextDue: Instant {
         let lapse = lapses.isDecided ? nil : lapses.dueAt(after: context.startedAt)
         let due = first(of: checkDues + controllers.notifications.dues + [lapse, lossWatch.hours.dueAt])

@@ -1,8 +1,8 @@
 import Domain
 import Runbook
 
-// Customers read that they are without the application, and that this is over when that is certain. What they were told is never left
-// standing.
+// Announces outages to customers, and their end once that is certain. An announced outage is always followed by its
+// end.
 extension Alerting {
     mutating func tellCustomers() {
         let announcing = cluster.applications.values.filter { !$0.plan.communications.announcements.isEmpty }
@@ -96,7 +96,7 @@ extension Alerting {
         sendPresentState(on: announcement.channel, to: application)
     }
 
-    /// What an earlier leader has decided and perhaps not sent.
+    /// Resends the announcements that an earlier leader recorded but may not have delivered.
     mutating func tellCustomersAgain() {
         for (application, state) in cluster.applications {
             for channel in state.announcements.keys.sorted() where state.announcements[channel]?.isDelivered == false {
@@ -105,7 +105,7 @@ extension Alerting {
         }
     }
 
-    /// A message that was overtaken by a newer one has replaced that.
+    /// An old message that was delivered after a newer one has replaced it, so the current one is sent again.
     mutating func correctWhatCustomersRead(after notification: Notification, on channel: ChannelID) {
         guard let application = notification.application, cluster.isForCustomers(notification),
             let present = cluster.applications[application]?.announcements[channel],
@@ -151,7 +151,7 @@ extension Question {
 }
 
 extension ExecutionState {
-    /// Whether only such steps are left as customers need not wait for.
+    /// Whether customers need not wait for any of the remaining steps.
     fileprivate var servesCustomers: Bool {
         header.preparing != nil || phase == .forward && steps.allSatisfy { $0.isDone || $0.step.isOnlyForStandby }
     }

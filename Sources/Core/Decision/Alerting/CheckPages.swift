@@ -1,7 +1,7 @@
 import Domain
 import Runbook
 
-// Problems that agents find on their own hosts and that people have to fix.
+// Problems that agents find on their own hosts and that operators have to fix.
 extension Alerting {
     /// A closed fence was opened without its agent: for a while there may have been two writers.
     mutating func pageAboutOpenFences(of id: AgentID, before older: AgentReport?) {
@@ -11,7 +11,7 @@ extension Alerting {
         where times > known[application, default: 0] {
             let subject = IncidentSubject.fence(agent.id, application)
             let fact = IncidentFact.fenceFoundOpen(process: "\(report.process)", times: times)
-            // A controller that has just started hears again what its predecessor has paged.
+            // A controller that has just started receives again the reports that its predecessor paged about.
             guard !cluster.hasEverReported(fact, about: subject) else { continue }
             raise(
                 subject,
@@ -30,7 +30,7 @@ extension Alerting {
         guard let state = cluster.applications[task.application] else { return }
         let subject = IncidentSubject.dnsNeighbours(task.group.id, task.application)
         guard let first = staying.first else { return settle(subject, "all records of its names move with it") }
-        // An adoption tells of them itself, and before one there are wildcards, which do not count after it.
+        // An adoption reports them itself. Before it, wildcards may match that no longer apply afterwards.
         guard state.adoptedDNS.contains(task.group.id) else { return }
         let others = staying.count > 1 ? " and \(staying.count - 1) more" : ""
         let title = "\(task.application): \(first.name) \(first.type)\(others) would not move with it"
@@ -43,8 +43,8 @@ extension Alerting {
         raiseOnce(fact, about: subject, title, details: details)
     }
 
-    /// Pages for checks whose trouble no verdict shows: those that cannot be run, that warn, that are not critical, and those of
-    /// backups.
+    /// Pages for check problems that no verdict shows: checks that cannot be run, that warn, that are not critical, or
+    /// that cover backups.
     mutating func pageAboutChecks() {
         let (idle, backups) = (idleChecks(at: now.instant), failingBackups(at: now.instant))
         for (subject, agents) in idle.inOrder {
@@ -97,8 +97,8 @@ extension Alerting {
         }
     }
 
-    /// Whether no one was paged about it yet, and it has outlasted the last move: a move stops and starts what checks look at, and some
-    /// have failed for as long as the region was a standby.
+    /// Whether the problem is not paged yet and has outlasted the last move. A move stops and starts what checks probe,
+    /// and some checks fail for as long as their region is a standby.
     private mutating func isNews(_ subject: IncidentSubject, afterMovesOf application: ApplicationID) -> Bool {
         guard cluster.openIncident(about: subject) == nil else { return false }
         guard let move = cluster.applications[application].flatMap(cluster.presentMove)?.state else { return true }
@@ -117,7 +117,8 @@ extension Alerting {
             let (application, active) = (state.plan.application, state.assignment.region)
             let stops = monitoring.stoppedStandbys(of: state, at: now.instant)
             subjects.formUnion(stops.map { .check($0.check, application) })
-            // A standby gets nothing from a region that is lost or left, and needs a moment to find the new one.
+            // A standby receives nothing from a region that is lost or was left, and needs a moment to find the new
+            // primary.
             guard monitoring.isWell(state), state.openProposal == nil else { continue }
             let sinceMove = cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 }
             for stop in stops where cluster.openIncident(about: .region(stop.region, application)) == nil {
@@ -180,8 +181,8 @@ extension Alerting {
         failingBackups(at: now).keys.contains { $0.application == application }
     }
 
-    /// Whether people are paged anyway: backups grow old during a region's trouble, and if nothing else has the data, the possible
-    /// loss is paged instead.
+    /// Whether another page covers it: backups go stale during a region's outage, and if nothing else has the data, the
+    /// possible loss is paged instead.
     fileprivate func isToldOtherwise(_ check: CheckID, of application: ApplicationID) -> Bool {
         guard let state = cluster.applications[application] else { return true }
         // The exposure's incident stays open while backups fail; once the loss is small again, it no longer covers them.
@@ -209,7 +210,7 @@ extension Alerting {
         }
     }
 
-    /// Checks of active regions that have been down for long and make no verdict.
+    /// Non-critical checks that have been down for long in active regions.
     fileprivate func uncountedFailures(at now: Instant) -> [IncidentSubject: [String]] {
         lasting({ $0.downSince }, at: now) { agent, state, check in
             state.assignment.region == agent.region && !check.isCritical && !check.isAboutBackups
@@ -217,7 +218,7 @@ extension Alerting {
         }
     }
 
-    /// Whether a check that makes no verdict is down where the application is active, for however short a time: its incident stays open.
+    /// Whether a non-critical check is down in the active region, however briefly. Its incident then stays open.
     fileprivate func hasUncountedFailure(_ check: CheckID, of application: ApplicationID, at now: Instant) -> Bool {
         guard let state = cluster.applications[application], state.plan.check(check)?.isCritical == false else {
             return false
@@ -230,7 +231,7 @@ extension Alerting {
         }
     }
 
-    /// Checks that have been in one kind of trouble for long, with the summary of each agent.
+    /// Checks that have had one kind of problem for long, with each agent's summary.
     private func lasting(
         _ trouble: (AgentView) -> [AgentView.SeenCheck: Instant],
         for patience: Duration = longestUntold,
@@ -253,7 +254,7 @@ extension Alerting {
         return found
     }
 
-    /// When people are told about checks that stay as they are.
+    /// When persistent check problems are due to be paged.
     var checkDues: [Instant] {
         monitoring.agents.all(where: \.isTroubled).flatMap { agent in
             agent.downSince.values.map { $0 + Self.longestUntold }
@@ -261,7 +262,7 @@ extension Alerting {
         }
     }
 
-    /// Short trouble causes no page; a host that has just started, or is busy, runs all its checks well before.
+    /// Brief problems do not page. A host that is busy or has just started runs all its checks well within this time.
     private static let longestUntold = Duration.seconds(60)
     /// A server that was restarted has its standbys again by then.
     private static let longestUntoldStop = Duration.seconds(30)

@@ -1,13 +1,13 @@
 import Domain
 import OperatorAPI
 
-/// What people were told about the controllers themselves.
+/// The state of pages about the controllers themselves.
 struct ControllerPages: Sendable {
     /// Those that are sent without the store.
     fileprivate(set) var notifications = NotificationQueue()
     /// Since when too few controllers publish verdicts; `nil` while a majority does.
     fileprivate var judgingNothingSince: Instant?
-    /// The leader that cannot use these channels: this controller has reported that there.
+    /// The channels that this leader cannot use, and on which this controller has paged about that.
     fileprivate var spokenFor: (leader: ControllerID, channels: [Channel])?
     /// The last known problems of each controller, as the leader knows them.
     fileprivate var known: [ControllerID: Set<String>] = [:]
@@ -16,7 +16,7 @@ struct ControllerPages: Sendable {
 }
 
 // When nothing can be decided (safety contract, 3.5), every controller that sees it pages, by channels that need
-// neither store nor leader. All use the same key, so that people hear of one trouble. The next leader writes it into
+// neither store nor leader. All use the same key, so that the pages are deduplicated. The next leader writes it into
 // the journal.
 extension Alerting {
     mutating func sendWithoutQuorum() {
@@ -106,7 +106,7 @@ extension Alerting {
         guard isStillSo(pending) else {
             let mayHaveArrived = failure?.mayHaveArrived ?? true
             guard notification.severity == .page, mayHaveArrived else { return }
-            // Its end may have overtaken it.
+            // Its resolution may have overtaken it.
             let title = "resolved: \(notification.title)"
             return notifyWithoutQuorum(.resolved, notification.deduplicationKey, title, [], to: [pending.channel])
         }
@@ -128,7 +128,7 @@ extension Alerting {
     }
 }
 
-// What a controller lacks for a failover: each publishes that, and the leader tells people.
+// What a controller lacks for a failover: each publishes that, and the leader pages.
 extension Alerting {
     /// Pages when a controller lacks more than it did before.
     mutating func pageAboutReadiness() {
@@ -136,7 +136,7 @@ extension Alerting {
         for controller in everyone {
             guard let publication = snapshot.publications[controller] else { continue }
             let (shortfalls, defects) = (publication.shortfalls ?? [], publication.health?.defects ?? [])
-            // It has not tried everything yet.
+            // It has not probed all its dependencies yet.
             guard publication.shortfalls != nil || !defects.isEmpty else { continue }
             let subject = IncidentSubject.controller(controller)
             let names = shortfalls.map(\.name) + defects.map(\.part)
@@ -180,7 +180,7 @@ extension Alerting {
             let plan = cluster.applications[shortfall.application]?.plan
             return plan?.communications.staffChannels.first { $0.id == shortfall.channel }
         }.reduce(into: [Channel]()) { if !$0.contains($1) { $0.append($1) } }
-        // The incidents of this leader contain what was sent for another one.
+        // Pages sent on behalf of another leader are covered by this leader's incidents.
         let before = controllers.spokenFor.flatMap { $0.leader == leader ? $0.channels : nil } ?? []
         guard before != channels else { return }
         controllers.spokenFor = (leader, channels)
@@ -194,9 +194,9 @@ extension Alerting {
     }
 }
 
-// Blindness: a controller that hears too little publishes no verdict, so that nothing happens automatically
-// (safety contract, 3.3). The loss of every other region looks the same, so people are told (safety contract, 3.5;
-// failure F5).
+// Blindness: a controller that hears too little publishes no verdict, so that nothing happens automatically (safety
+// contract, 3.3). The loss of every other region looks the same, so operators are paged (safety contract, 3.5; failure
+// F5).
 extension Alerting {
     mutating func pageAboutBlindness() {
         let set = snapshot.controllerSet

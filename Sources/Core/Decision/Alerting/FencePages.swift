@@ -45,7 +45,7 @@ extension Alerting {
 
     // MARK: Gaps and breaches
 
-    /// Its words change with the clients that are connected, and are not journalled each time.
+    /// A gap's text changes with the connected clients, so only its start and end are journalled.
     private mutating func recordGap(in fence: FenceDescription, of agent: AgentID) {
         guard (fence.gap == nil) != (history(of: agent, fence.application)?.gap == nil) else { return }
         record(.agent(.fence(agent: agent, application: fence.application, .gapChanged(fence.gap))))

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-// What people have promised, and the reviews of plans: they are reminded until it is done, and no one is woken.
+// Action items and plan reviews. Operators get reminders until they are done, never pages.
 extension Alerting {
     mutating func remindOfFollowUps() {
         for reminder in reminders where reminder.due <= now.wall {
@@ -21,9 +21,9 @@ extension Alerting {
         }
     }
 
-    /// Notes the post-mortem of the incident that a recovery was for, if the plan asks for one.
+    /// Creates an action item for the post-mortem of a recovery's incident, if the plan asks for one.
     ///
-    /// - Returns: the summary for the team; nothing where it has had one.
+    /// - Returns: the summary for the team; empty if it was sent before.
     mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
         guard let delay = cluster.applications[recovery.application]?.plan.communications.postMortem,
             recovery.drill == nil,
@@ -47,7 +47,7 @@ extension Alerting {
         ]
     }
 
-    /// Something that people are told of when it is due, and then every week.
+    /// A reminder, sent when it is due and then weekly.
     struct Reminder {
         var followUp: FollowUp
         var due: Timestamp
@@ -116,9 +116,9 @@ extension Alerting {
     }
 }
 
-// What agents have on their hosts is recorded when it changes, so that every later leader can compare.
+// The resources on the agents' hosts are journalled when they change, so that every later leader can compare.
 extension Alerting {
-    /// Looks now and then: a host that is set up has told all by then.
+    /// Runs infrequently, so that a host that is being set up has reported everything by then.
     mutating func watchInfrastructure() {
         guard now.instant >= infrastructureDueAt else { return }
         infrastructureSeenAt = now.instant
@@ -130,8 +130,8 @@ extension Alerting {
         }
     }
 
-    /// The equipment of hosts that serve one application only: of others it is not certain whose it is. And the regions with an agent
-    /// that this controller has not heard yet.
+    /// The resources of hosts that serve only one application (on shared hosts the owner is uncertain), and the regions
+    /// with an agent that has not said hello to this controller yet.
     private var equipment: (found: [ApplicationID: Set<String>], silent: Set<RegionID>) {
         let everyone = Set(cluster.applications.keys)
         var found: [ApplicationID: Set<String>] = [:]
@@ -149,7 +149,8 @@ extension Alerting {
         return (found, silent)
     }
 
-    /// The first look is late, because older versions cannot read its record: by then an upgrade of all controllers is done.
+    /// The first check is late, because older versions cannot read its record: by then an upgrade of all controllers is
+    /// done.
     var infrastructureDueAt: Instant {
         infrastructureSeenAt.map { $0 + .seconds(600) } ?? (context.leadsSince ?? context.startedAt) + .seconds(3600)
     }

@@ -1,22 +1,22 @@
 import Domain
 
-/// What people have to see to on hosts before a failover needs it: certificates, and what agents say that runs out.
+/// Host problems to fix before a failover depends on the host: certificates, and resource shortages that agents report.
 struct HostWatch: Sendable {
     /// Agents that are missing because no controller accepts their certificates.
     fileprivate(set) var refused: [AgentID: CertificateFault] = [:]
-    /// When certificates end that were shown since people were last told.
+    /// The expiry times of certificates presented since the last notification.
     fileprivate var endings: [PeerIdentity: Timestamp] = [:]
     fileprivate var endingsDueAt: Instant?
-    /// The same for agents and controllers, with when each was last shown: a renewed one is not shown again.
+    /// The same for agents and controllers, with when each was last presented: a renewed one is not presented again.
     fileprivate var expiring: [PeerIdentity: (end: Timestamp, shownAt: Instant)] = [:]
-    /// The open troubles that this leader knows people to have heard of.
+    /// The open problems that this leader knows were paged.
     fileprivate var told: [IncidentSubject: [String: Told]] = [:]
-    /// When shortages were over, for as long as one that comes back counts as the same.
+    /// When shortages cleared, for as long as a recurrence counts as the same problem.
     fileprivate var ended: [String: Instant] = [:]
 
     fileprivate struct Told {
         var lastSeen: Instant
-        /// How long it has to stay away to be over.
+        /// How long the problem must be absent to count as cleared.
         var patience: Duration
 
         var end: Instant { lastSeen + patience }
@@ -24,19 +24,20 @@ struct HostWatch: Sendable {
 
     mutating func stopLeading() { (told, ended, endingsDueAt) = ([:], [:], nil) }
 
-    /// Who has made room sees the page end. An agent that is restarted has looked again by then.
+    /// Short, so that an operator who frees capacity sees the page resolve; long enough for a restarted agent to sample
+    /// again.
     private static let patience = Duration.seconds(10)
-    /// What is busy may be short every few minutes: once it has come back, that is one trouble, and one page.
+    /// A busy resource may run short every few minutes. After one recurrence, that counts as one problem and one page.
     private static let patienceAfterRelapse = Duration.seconds(1800)
 
     /// A week leaves time for a weekend, and for the renewal on every host.
     fileprivate static let lastWarning = Duration.seconds(7 * 86_400)
-    /// A connection shows its certificate every ten minutes.
+    /// A connection reports its certificate every ten minutes.
     fileprivate static let renewedAfter = Duration.seconds(720)
 
     fileprivate var shortagesOverAt: Instant? { told[.shortages]?.values.map(\.end).min() }
 
-    /// Notes which troubles are there now.
+    /// Records which problems are currently present.
     fileprivate mutating func note(_ names: Set<String>, about subject: IncidentSubject, at now: Instant) {
         var open = told[subject] ?? [:]
         ended = ended.filter { now - $0.value < Self.patienceAfterRelapse }
@@ -52,14 +53,14 @@ struct HostWatch: Sendable {
     }
 }
 
-/// One of them.
+/// One certificate problem or resource shortage.
 private struct HostFault: Hashable {
-    /// Always the same words for the same trouble.
+    /// A stable name for the problem.
     var name: String
-    /// What has become of it, in a title.
+    /// Its state, for the page title.
     var state: String
     var region: RegionID
-    /// What it is now, and what to do.
+    /// The details and the fix.
     var words: String
 }
 
@@ -69,15 +70,16 @@ extension Alerting {
         case (.endsSoon(let end), .operator): hostWatch.endings[peer] = end
         case (.endsSoon(let end), _): (hostWatch.endings[peer], hostWatch.expiring[peer]) = (end, (end, now.instant))
         case (_, .agent(let region, let id)):
-            // Whoever shows a refused certificate has not proven its key. So it explains only why a known agent is missing.
+            // A peer with a rejected certificate has not proven its key, so this can only explain why a known agent is
+            // missing.
             guard let agent = monitoring.agents[id], agent.region == region, !agent.isConnected else { return }
             hostWatch.refused[id] = trouble
-        // Their own programs say it.
+        // Their own programs report the error.
         case (_, .operator), (_, .controller): return
         }
     }
 
-    /// Pages once for each trouble, and ends the incident when none is left.
+    /// Pages once for each problem, and resolves the incident when none is left.
     mutating func pageAboutHosts() {
         forgetThoseLetIn()
         tell(refusals + expiringCertificates, about: .certificates)
@@ -125,12 +127,12 @@ extension Alerting {
             || cluster.agents.allSatisfy { id, agent in agent.isDrained || monitoring.agents[id]?.hello != nil }
     }
 
-    /// Agents come back within seconds, and the refused ones are told of each minute.
+    /// Agents reconnect within seconds, and rejected ones are reported every minute.
     fileprivate static var timeToHearAll: Duration { .seconds(90) }
 
-    // MARK: Certificates that end
+    // MARK: Expiring certificates
 
-    /// A note a month before, for all that were made together.
+    /// Sends one note a month ahead for all certificates that were issued together.
     private mutating func mentionEndings() {
         guard !hostWatch.endings.isEmpty else { return }
         guard let due = hostWatch.endingsDueAt else {
@@ -154,7 +156,7 @@ extension Alerting {
         notify(.note, .certificates, id, title, news, to: channels(for: nil))
     }
 
-    /// Those that end within a week: they are paged about until they are renewed.
+    /// Certificates that expire within a week. They are paged until they are renewed.
     fileprivate var expiringCertificates: [HostFault] {
         hostWatch.expiring.compactMap { peer, shown in
             guard now.instant < shown.shownAt + HostWatch.renewedAfter, shown.end > now.wall,
@@ -178,7 +180,7 @@ extension Alerting {
         }
     }
 
-    /// When the leader looks at them again, even if nothing happens.
+    /// When the leader checks the hosts again without any event.
     var hostDues: [Instant] {
         [
             hostWatch.endingsDueAt, hostWatch.shortagesOverAt,
@@ -219,16 +221,16 @@ extension Alerting {
         }
     }
 
-    /// Whether the last that was heard of the agent is out of date, because no controller lets it in.
+    /// Whether the agent's last report is stale because no controller accepts its certificate.
     func isRefused(_ agent: AgentID) -> Bool { hostWatch.refused[agent] != nil }
 
-    /// The command that makes a new certificate for the first agent of the region that needs one to be let in.
+    /// The command that renews the certificate of the region's first agent that is rejected for it.
     func firstRenewal(in region: RegionID) -> String? {
         hostWatch.refused.filter { monitoring.agents[$0.key]?.region == region && !$0.value.isEarly }.keys.min()
             .map { PeerIdentity.agent(region: region, id: $0).renewingCommand }
     }
 
-    /// What could spoil a failover of the application if nobody sees to it.
+    /// Host problems that could spoil a failover of the application unless they are fixed.
     func troubleOfHosts(of state: ApplicationState) -> [String] {
         let regions = state.plan.regions.map(\.id)
         let members = monitoring.storeMembers(at: now).faults.map(\.words)

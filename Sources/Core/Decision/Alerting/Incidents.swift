@@ -21,7 +21,7 @@ extension Alerting {
         notify(.page, about, incident, title, details, application: application, to: channels(for: application))
     }
 
-    /// Raises repeated trouble, unless the open incident contains it already.
+    /// Raises a recurring problem, unless the open incident has already reported it.
     mutating func raiseOnce(_ fact: IncidentFact, about subject: IncidentSubject, _ title: String, details: [String]) {
         guard !cluster.hasReported(fact, about: subject) else { return }
         raise(subject, title, details: details, facts: [fact])
@@ -39,7 +39,7 @@ extension Alerting {
         notifyOfEnd(of: open, [reason])
     }
 
-    /// Good news, or news that requires no action.
+    /// Sends a note about an execution; no action is required.
     mutating func notifyAbout(_ header: ExecutionHeader, _ title: String, details: [String]) {
         let (incident, application) = (header.incident, header.application)
         let subject =
@@ -60,7 +60,7 @@ extension Alerting {
         application: ApplicationID? = nil,
         to channels: [Channel]
     ) {
-        // The trouble of a region may be that of one application.
+        // A region's incident may affect only one application.
         let concerned = incident.flatMap { cluster.incidents[$0]?.applications } ?? []
         let notification = Notification(
             deduplicationKey: subject.deduplicationKey,
@@ -82,7 +82,7 @@ extension Alerting {
         channels(for: application.map { [$0] } ?? cluster.applicationsByPriority)
     }
 
-    /// With those to whom it was escalated.
+    /// Includes the channels that it was escalated to.
     func channels(of incident: Incident) -> [Channel] {
         let applications = applications(in: incident)
         return (channels(for: applications) + escalated(in: incident, for: applications)).unique
@@ -95,13 +95,13 @@ extension Alerting {
         }
     }
 
-    /// Where a page about it is open, also with people whose turn on call is over.
+    /// The channels with an open page about it, including those of contacts whose on-call shift has ended.
     func channelsWithPage(about incident: Incident) -> [Channel] {
         let standing = (cluster.standingPages[incident.subject.deduplicationKey] ?? []).sorted()
         return plans(in: incident).flatMap { plan in standing.compactMap { plan.channel(to: $0.rawValue) } }.unique
     }
 
-    /// Those of a person whom the plans name.
+    /// The channels of a contact named in the plans.
     func channels(to person: OperatorName, in incident: Incident) -> [Channel] {
         plans(in: incident).compactMap { $0.channel(to: person.rawValue) }
     }
@@ -112,7 +112,7 @@ extension Alerting {
         applications(in: incident).compactMap { cluster.applications[$0]?.plan.communications }
     }
 
-    /// One that names none concerns all.
+    /// An incident that names no application concerns all.
     private func applications(in incident: Incident) -> [ApplicationID] {
         incident.applications.isEmpty ? cluster.applicationsByPriority : incident.applications
     }
@@ -146,7 +146,7 @@ extension Alerting {
 extension IncidentSubject {
     fileprivate var isDrill: Bool { if case .drill = self { true } else { false } }
 
-    /// The end of a page, unless a briefing takes its place: a command that shows the trouble as it is then, and changes nothing.
+    /// The last lines of a page, unless a briefing replaces them: a read-only command that shows the current state.
     func lastLines(of incident: IncidentID?) -> [String] {
         Briefing.Next("to see how it stands", command(of: incident)).lines
     }
@@ -167,13 +167,13 @@ extension IncidentSubject {
     }
 }
 
-// Operators' words on incidents.
+// Operator commands on incidents.
 extension Alerting {
     mutating func changeIncident(_ command: OperatorCommand, for request: RequestNumber, by name: OperatorName) {
         guard let id = command.incident, let incident = cluster.incidents[id] else {
             return answer(request, .usage, "there is no such incident")
         }
-        // Many notes are written when there is time for them.
+        // Notes are accepted on resolved incidents too: many are written afterwards.
         if case .note(_, let text) = command {
             record(.incident(.noted(id: id, text: text, by: name)))
             return answer(request, .done, "incident \(id) is updated")
@@ -192,7 +192,7 @@ extension Alerting {
         answer(request, .done, "incident \(id) is updated")
     }
 
-    /// Tells the person, if a plan says how, and those who were paged.
+    /// Notifies the new commander, if a plan has the contact, and those who were paged.
     private mutating func handOver(
         _ incident: Incident,
         to person: OperatorName,

@@ -1,15 +1,15 @@
 import Domain
 
-/// What people were told of guardians.
+/// The state of pages about lease holders.
 struct LeaseHolderWatch: Sendable {
-    /// Since when some guardian has been one lost grant away from its fence.
+    /// Since when some lease holder has been one lost grant away from fencing.
     fileprivate(set) var thinSince: Instant?
-    /// The claims of later epochs that people have been paged about.
+    /// The claims of later epochs that operators have been paged about.
     fileprivate var pagedClaims: [ApplicationID: [EpochClaim]] = [:]
 }
 
 extension Alerting {
-    /// Two hosts with one certificate throw each other out, and only one at a time is heard.
+    /// Two hosts with one certificate keep disconnecting each other, so only one reports at a time.
     mutating func pageAboutDouble(of agent: AgentID) {
         for application in (monitoring.agents[agent]?.hello?.fences ?? []).map(\.application)
         where cluster.applications[application] != nil {
@@ -25,8 +25,8 @@ extension Alerting {
         }
     }
 
-    /// A guardian that knows a later epoch than the store shows that the store has gone back
-    /// (safety contract, 3.1 rule 8).
+    /// A lease holder that knows a later epoch than the store shows that the store was rolled back (safety contract,
+    /// 3.1 rule 8).
     mutating func pageAboutLaterEpochs() {
         for application in monitoring.leases.keepers.keys {
             guard let keeper = monitoring.leases.keepers[application],
@@ -51,9 +51,10 @@ extension Alerting {
     }
 }
 
-// Guardians that are lost while their region stays healthy: their fences have closed, so writes that reach their hosts are refused.
+// Lease holders that are lost while their region stays healthy: their fences have closed, so writes that reach their
+// hosts are refused.
 extension Alerting {
-    /// One page covers all guardians that are lost together, as with a rack.
+    /// One page covers all lease holders that are lost together, as with a rack.
     mutating func pageAboutLostGuardians() {
         for (region, guardians) in lostGuardians(at: now.instant).sorted(by: { $0.key < $1.key }) {
             let subject = IncidentSubject.guardians(region)
@@ -86,7 +87,7 @@ extension Alerting {
     }
 }
 
-// Leases that ended because no controller was there to renew them: customers noticed that, and people should know why.
+// Leases that expired because no controller was up to renew them. Customers noticed, so operators should know why.
 extension Alerting {
     /// To be called with the first report that this process gets from an agent.
     mutating func noteFirstReport(of id: AgentID) {
@@ -103,7 +104,8 @@ extension Alerting {
         }
     }
 
-    /// Once, when all agents and a leader had the time to come back. Nothing had held a lease then: all controllers had been away.
+    /// Runs once, when all agents and a leader have had time to return. If no agent held a lease, all controllers had
+    /// been down.
     mutating func noteLapsedLeases() {
         guard !lapses.isDecided, now.instant >= lapses.dueAt(after: context.startedAt) else { return }
         lapses.isDecided = true
@@ -152,7 +154,7 @@ extension Incident {
 }
 
 extension Alerting {
-    /// By region, if it is still healthy: otherwise people are paged about the region.
+    /// By region, if it is still healthy: otherwise operators are paged about the region.
     fileprivate func lostGuardians(at now: Instant) -> [RegionID: [LostLeaseHolder]] {
         let silent = monitoring.agents.all {
             $0.pulse.isUnheard(for: Detection.patience, at: now) && $0.pulse.isExpected(at: now)
@@ -180,12 +182,13 @@ extension Alerting {
     }
 }
 
-// Guardians that hold their leases with a bare majority: the loss of one more controller would fence their regions
+// Lease holders that hold their leases with a bare majority: the loss of one more controller would fence their regions
 // (safety contract, 3.1 "Availability of leases").
 extension Alerting {
-    /// Only with more than one controller: with a single one, no guardian ever has a grant to spare, and plan lint says so.
+    /// Only with more than one controller: with a single one, no lease holder ever has a grant to spare, and plan lint
+    /// says so.
     ///
-    /// If a controller dies, the leases of all guardians lose a grant at once: one page covers all.
+    /// If a controller dies, the leases of all lease holders lose a grant at once: one page covers all.
     mutating func pageAboutThinLeases() {
         guard snapshot.controllerSet.everyone.count > 1 else { return }
         let thin = thinLeases
@@ -211,7 +214,7 @@ extension Alerting {
         )
     }
 
-    /// Why a controller gives guardians no grants, and the fix. Its member of etcd is often lost with it.
+    /// Why a controller gives lease holders no grants, and the fix. Its member of etcd is often lost with it.
     private func causes(ofMissing controller: ControllerID) -> [String] {
         let title = "controller \(snapshot.title(of: controller))"
         guard !context.isThere(controller) else {
@@ -236,11 +239,11 @@ extension Alerting {
         return "\(lease.application) in \(lease.region): \(who) grants of \(names) only, and all of them are needed"
     }
 
-    /// A controller that died is back by then, and one that stopped by plan has left its grants.
+    /// A crashed controller is back by then, and one that shut down gracefully has left its hand-over grants.
     private static var thinPatience: Duration { .seconds(15) }
 }
 
-/// The only grants that some guardians hold.
+/// The only grants that some lease holders hold.
 private struct ThinLease: Hashable, Comparable {
     var application: ApplicationID
     var region: RegionID
@@ -253,7 +256,7 @@ private struct ThinLease: Hashable, Comparable {
 }
 
 extension Alerting {
-    /// Leases without a grant to spare, and how many guardians hold each.
+    /// Leases without a grant to spare, and how many lease holders hold each.
     fileprivate var thinLeases: [ThinLease: Int] {
         var thin: [ThinLease: Int] = [:]
         for agent in monitoring.agents.values where agent.isConnected && !agent.isDrained {

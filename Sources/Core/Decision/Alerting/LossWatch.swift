@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// What the loss of each active region would cost, as this controller has seen it.
+/// The data loss that each active region's failure would cause, as this controller has measured it.
 struct LossWatch: Sendable {
     /// The last hours.
     fileprivate(set) var hours = ExposureWatch()
@@ -13,7 +13,8 @@ struct LossWatch: Sendable {
     mutating func stopLeading() { (exposedSince, clearlyWithinObjective) = ([:], []) }
 }
 
-// The possible data loss of an active region is recorded. If it exceeds the objective, people are paged while the region still lives.
+// The possible data loss of an active region is recorded. If it exceeds the objective, operators are paged while the
+// region still lives.
 extension Alerting {
     /// Every controller measures, so that any new leader can report a whole hour.
     mutating func watchExposure() {
@@ -71,7 +72,7 @@ extension Alerting {
         }
         guard least.map({ $0 > limit }) ?? true else {
             lossWatch.exposedSince[application] = nil
-            // One that goes up and down about the objective is one trouble, and so are backups that come too seldom.
+            // A loss that oscillates around the objective is one incident, and so are backups that run too rarely.
             guard isPaged, let least, isCovered,
                 best?.origin != .backup || !hasFailingBackups(application, at: now.instant)
             else { return }
@@ -95,7 +96,7 @@ extension Alerting {
         )
     }
 
-    /// A region that was replaced may come back when people have been paged already.
+    /// A region that was replaced may come back when operators have been paged already.
     private mutating func noteDivergences(of state: ApplicationState) {
         guard let incident = cluster.openIncident(about: .exposure(state.plan.application)) else { return }
         for divergence in monitoring.divergences(of: state, at: now.instant)
@@ -114,7 +115,7 @@ extension DivergenceView {
 }
 
 extension ClusterState {
-    /// The applications of which people know it already.
+    /// The applications whose exposure is already paged.
     fileprivate var pagedExposures: Set<ApplicationID> {
         Set(openIncidents.compactMap { if case .exposure(let application) = $0.subject { application } else { nil } })
     }
@@ -132,10 +133,10 @@ extension ClusterState {
 
 /// The data loss that failures of active regions would have caused, hour by hour, as one controller has seen it.
 ///
-/// Every controller watches, and the leader records each hour when it is over: so a new leader needs nothing from the last one.
-/// Time before a controller's start does not count.
+/// Every controller measures, and the leader records each hour when it is over: so a new leader needs nothing from the
+/// last one. Time before a controller's start does not count.
 struct ExposureWatch: Sendable {
-    /// The result of one look at an application.
+    /// One sample of an application's possible loss.
     struct Sight: Sendable {
         var application: ApplicationID
         /// `nil` if unknown.
@@ -156,7 +157,7 @@ struct ExposureWatch: Sendable {
     var ended: ArraySlice<Hour> { hours.dropLast() }
     var dueAt: Instant { lookedAt.map { $0 + Self.betweenLooks } ?? .boot }
 
-    /// The present value counts for the time since the last look, unless that is too long ago.
+    /// The current value counts for the time since the last sample, up to two intervals.
     mutating func add(_ sights: [Sight], at now: Moment) {
         let span = lookedAt.map { min(now.instant - $0, Self.betweenLooks * 2) } ?? .zero
         lookedAt = now.instant
@@ -171,7 +172,7 @@ struct ExposureWatch: Sendable {
 
     /// A peak that is shorter may be missed.
     private static var betweenLooks: Duration { .seconds(5) }
-    /// A cluster that has no leader for longer has other troubles.
+    /// A cluster that has no leader for longer has bigger problems.
     private static var mostHours: Int { 24 }
 }
 
@@ -179,7 +180,7 @@ extension HourlyExposure {
     fileprivate mutating func add(_ sight: ExposureWatch.Sight, for span: Duration) {
         watched += span
         guard let loss = sight.loss else { return unknown += span }
-        // Whole seconds are worse than before less often, and tell as much.
+        // Rounding up to whole seconds yields fewer new maxima to journal, and is precise enough.
         worst = max(worst ?? .zero, .seconds((loss + .milliseconds(999)).components.seconds))
         if let limit = sight.limit, loss > limit { exceeded += span }
     }

@@ -2,7 +2,7 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// The possible data loss of each active region, now and on the last days, compared with the objectives of the plans.
+// The possible data loss of each active region, now and in recent days, compared with the objectives of the plans.
 extension Alerting {
     func objectives(at now: Instant) -> [ObjectivesView] {
         cluster.applications.values.map { state in

@@ -7,8 +7,8 @@ struct OnCallWatch: Sendable {
 }
 
 extension Alerting {
-    /// While a rota cannot be read, the last known people stay on call until the end of their turn. After that, and where it was read and
-    /// does not say who is, everyone is.
+    /// While a rota cannot be read, the last known contacts stay on call until their shift ends. After that, or if the
+    /// rota was read but does not say who is on call, everyone is.
     mutating func note(_ turn: Turn?, by rota: Rota, of application: ApplicationID, failure: DeliveryFailure?) {
         guard cluster.applications[application]?.plan.communications.onCall == rota else { return }
         if let turn { return onCall.turns[application] = (rota, turn) }
@@ -18,7 +18,7 @@ extension Alerting {
 
     // MARK: Escalation
 
-    /// Pages the next people while customers are without the application and no one has acknowledged that.
+    /// Pages the next escalation level while an outage is unacknowledged.
     mutating func escalate() {
         for escalation in escalations where escalation.due <= now.wall {
             guard let incident = cluster.incidents[escalation.incident] else { continue }
@@ -38,8 +38,8 @@ extension Alerting {
         }
     }
 
-    /// The contacts who are on call for an application. Where that is not known, or none of them can be paged, these are all of the rota,
-    /// as in a gap of a calendar if no other channel wakes anyone: better one too many than no one.
+    /// The contacts on call for an application. If they are unknown or none can be paged, this is everyone in the rota;
+    /// likewise in a calendar gap if no other channel can page. Paging one too many is better than paging no one.
     func peopleOnCall(for application: ApplicationID) -> [Contact] {
         guard let communications = cluster.applications[application]?.plan.communications,
             let rota = communications.onCall
@@ -51,18 +51,18 @@ extension Alerting {
         return present.contains { communications.channel(to: $0.id.rawValue) != nil } ? present : everyone
     }
 
-    /// The channels that get every page and note about an application, with those of the people on call.
+    /// The channels that get every page and note about an application, with those of the on-call contacts.
     func pagers(of application: ApplicationID) -> [Channel] {
         guard let communications = cluster.applications[application]?.plan.communications else { return [] }
         let alerting = peopleOnCall(for: application).compactMap { communications.channel(to: $0.id.rawValue) }
         return (communications.staffChannels + alerting).unique
     }
 
-    /// People who are to be paged about an incident, and when.
+    /// An escalation step of an incident, and when it is due.
     struct DueEscalation {
         var incident: IncidentID
         var application: ApplicationID
-        /// Since when customers are without the application in it.
+        /// When the application's outage began, within this incident.
         var since: Timestamp
         var due: Timestamp
         var to: [Channel]
@@ -93,6 +93,6 @@ extension Alerting {
 }
 
 extension Channel {
-    /// The controller's log does not.
+    /// Every channel but the controller's log can.
     fileprivate var wakesPeople: Bool { uses.kind != .log }
 }

@@ -1,9 +1,10 @@
 import Domain
 
-// Deliveries: a page is tried again while its trouble lasts. The end of the trouble goes to every channel that may show the page.
+// Deliveries: a page is retried while its incident is open. The resolution goes to every channel that may show the
+// page.
 extension Alerting {
-    /// Tells the end of an incident on the channels that show a page about it. If a page is still on its way, the end follows when
-    /// the page has arrived.
+    /// Sends an incident's resolution to the channels that show its page. If a page is still in flight, the resolution
+    /// follows once it has arrived.
     mutating func notifyOfEnd(of incident: Incident, _ details: [String]) {
         let leading = incident.commander.map { channels(to: $0, in: incident) } ?? []
         notifyOfEnd(of: incident, details, to: (channelsWithPage(about: incident) + leading).unique)
@@ -16,7 +17,7 @@ extension Alerting {
     /// Sends again what an earlier leader could not deliver.
     mutating func notifyAgain() {
         for incident in cluster.openIncidents {
-            // Whose turn has begun since then need not be woken for what someone works on.
+            // Someone whose shift has begun since need not be paged for an acknowledged incident.
             let channels =
                 incident.acknowledgedBy == nil ? channels(of: incident) : channelsOfAll(in: incident)
             let untold = channels.filter { !incident.told.contains($0.id) }
@@ -25,7 +26,7 @@ extension Alerting {
         for incident in cluster.endsToTell { notifyOfEnd(of: incident, incident.overSince) }
     }
 
-    /// A channel that a plan has just brought hears of what is open: before the first plan, no one could be told at all.
+    /// Pages newly added channels about open incidents: before the first plan, no one could be notified at all.
     mutating func pageChannels(besides old: [ChannelID]) {
         for incident in cluster.openIncidents where incident.acknowledgedBy == nil {
             let new = channelsOfAll(in: incident).filter { !old.contains($0.id) && !incident.told.contains($0.id) }
@@ -43,7 +44,7 @@ extension Alerting {
         let pause = min(failure.retryAfter ?? .zero, NotificationQueue.longestPause)
         let isTriedSoon = failure.mayRetry && pending.attempt < limit
         let told = NotificationQueue.triesUntilTold
-        // Said once: after that, tries are silent until one of them gets through.
+        // The failure is recorded once; further attempts are silent until one succeeds.
         if pending.attempt == told || !isTriedSoon && pending.attempt < told {
             noteFailed(pending.notification, on: pending.channel.id, failure.reason)
         }
@@ -87,7 +88,7 @@ extension Alerting {
         )
     }
 
-    /// Sends what is due. After a repair of the channel or of its entry in the plan, people get what is still true then.
+    /// Sends what is due. Once a channel or its plan entry is fixed, it gets only the messages that are still true.
     mutating func sendNotifications() {
         for pending in notifications.takeDue(at: now.instant).compactMap(renewed) {
             if isOwed(pending.notification, on: pending.channel.id) {
@@ -98,7 +99,7 @@ extension Alerting {
         }
     }
 
-    /// Whether it is still true: a page while its incident is open, an end until the same trouble begins again.
+    /// Whether the message is still true: a page while its incident is open, a resolution until the problem recurs.
     private func isOwed(_ notification: Notification, on channel: ChannelID) -> Bool {
         guard !cluster.isForCustomers(notification) else {
             return cluster.isOwedToCustomers(notification, on: channel)
@@ -114,7 +115,7 @@ extension Alerting {
     /// Whether it is sent for as long as it is true, and not only a few times.
     private func isKept(_ pending: PendingNotification) -> Bool {
         guard !cluster.isForCustomers(pending.notification) else {
-            // Services recognise a repetition, and people who get e-mail do not.
+            // Services deduplicate a retry; e-mail recipients would see it twice.
             return pending.channel.uses.kind?.isPublic == true || !pending.mayHaveArrived
         }
         switch pending.notification.severity {
@@ -123,7 +124,8 @@ extension Alerting {
         }
     }
 
-    /// A message that came too late, or may have, is followed by the present state: the receiver knows only the last one.
+    /// A message that came too late, or may have, is followed by the current state: the receiver knows only the last
+    /// one.
     private mutating func correct(_ pending: PendingNotification) {
         guard !cluster.isForCustomers(pending.notification) else { return }
         let key = pending.notification.deduplicationKey
@@ -139,7 +141,8 @@ extension Alerting {
         }
     }
 
-    /// With the present settings of the plan, which people may have corrected; `nil` if it no longer has the channel.
+    /// The message with the plan's current channel settings, which may have been corrected; `nil` if the channel is
+    /// gone.
     private func renewed(_ pending: PendingNotification) -> PendingNotification? {
         let applications = pending.notification.application.map { [$0] } ?? cluster.applicationsByPriority
         let plans = applications.compactMap { cluster.applications[$0]?.plan.communications }
@@ -155,7 +158,7 @@ extension Alerting {
 }
 
 extension PendingNotification {
-    /// An end that got no answer after many tries has most likely arrived; it must not be told for ever.
+    /// A resolution that got no response after many attempts has most likely arrived, and must not be resent forever.
     var isProbablyKnown: Bool {
         notification.severity == .resolved && mayHaveArrived && attempt > NotificationQueue.retry.attempts
     }
@@ -165,7 +168,7 @@ extension Incident {
     fileprivate var overSince: [String] { resolvedAt.map { ["it ended at \($0)"] } ?? [] }
 }
 
-/// The notifications that are still to be delivered, by channel, with growing pauses between tries.
+/// The notifications that are still to be delivered, by channel, with backoff between attempts.
 struct NotificationQueue: Sendable {
     private var waiting: [(pending: PendingNotification, due: Instant)] = []
 
@@ -174,8 +177,8 @@ struct NotificationQueue: Sendable {
         if waiting.count > Self.most { waiting.removeFirst() }
     }
 
-    /// Keeps a notification whose tries have failed. A channel keeps only the newest of each subject: when it works again, people need
-    /// the present state, not its history.
+    /// Keeps a notification whose attempts have failed. A channel keeps only the newest of each subject: when it works
+    /// again, operators need the current state, not its history.
     mutating func keep(_ pending: PendingNotification, due: Instant) {
         func isReplaced(_ other: PendingNotification) -> Bool {
             other.attempt > Self.retry.attempts && other.channel.id == pending.channel.id
@@ -190,7 +193,7 @@ struct NotificationQueue: Sendable {
         add(newest, due: due)
     }
 
-    /// Removes waiting messages about one trouble, since a newer one follows.
+    /// Removes queued messages with this key, since a newer one follows.
     mutating func forget(_ deduplicationKey: String, on channel: Channel) {
         waiting.removeAll {
             $0.pending.notification.deduplicationKey == deduplicationKey && $0.pending.channel == channel
@@ -210,11 +213,11 @@ struct NotificationQueue: Sendable {
     }
 
     static let retry = RetryPolicy(attempts: 8, backoff: .seconds(1), longestBackoff: .seconds(60))
-    /// After some seconds it is more than a moment's trouble, and people look at `holdfast status`.
+    /// After a few seconds the failure is no longer transient, and should show in `holdfast status`.
     static let triesUntilTold = 3
-    /// The longest pause that a receiver gets when it asks for one: a page is worth being refused once more.
+    /// The longest `retryAfter` that is honoured: a page is worth the risk of another rejection.
     static let longestPause = Duration.seconds(600)
 
-    /// With every channel down for hours the oldest make room: the incident keeps the whole story.
+    /// If every channel is down for hours, the oldest are dropped; the incident keeps the full history.
     private static let most = 1000
 }

@@ -1,9 +1,10 @@
 import Domain
 
-// Regular news of an incident, for all who wait for its end.
+// Periodic status updates on an incident, for everyone who is waiting for its resolution.
 extension Alerting {
-    /// Tells people how a loss of service stands, as often as the plans of its applications ask for: what people have noted since the
-    /// last time, and what Holdfast knows. The incident's own timeline says when that was, also to the next leader.
+    /// Sends an update on each outage, as often as its applications' plans ask: operators' notes since the last update,
+    /// and what Holdfast knows. The time of the last update is in the incident's timeline, so the next leader knows it
+    /// too.
     mutating func tellProgress() {
         for (incident, due) in progressNotes where due <= now.wall {
             let notes = incident.timeline.filter { $0.at > incident.lastProgress && $0.by != nil }.map(\.text)
@@ -41,7 +42,7 @@ extension Alerting {
 
     private static var mostLines: Int { 20 }
 
-    /// The incidents whose end people wait for, and when they are to hear of each next.
+    /// The incidents that get updates, and when each next one is due.
     var progressNotes: [(incident: Incident, due: Timestamp)] {
         cluster.openIncidents.filter(\.subject.isLossOfService).compactMap { incident in
             let pause = cluster.unwell(in: incident).compactMap(\.plan.communications.updates).min()
@@ -60,7 +61,7 @@ extension Question {
 }
 
 extension Incident {
-    /// Facts alone tell little: who leads the work knows more.
+    /// Prompts the incident commander, who knows more than the bare facts.
     fileprivate func question(to commander: OperatorName) -> String {
         "\(commander), what do you know? holdfast incidents note \(id) \"…\""
     }

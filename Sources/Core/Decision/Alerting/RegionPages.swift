@@ -10,7 +10,7 @@ extension Alerting {
         if let before = taken.before, verdict.isNoWorse(than: before),
             let open = cluster.openIncident(about: .region(pair.region, pair.application))
         {
-            // People know that it is no better.
+            // Not paged: operators already know of a verdict at least as bad.
             let news = "\(pair.application): \(verdict.words(onActive: pair.region))"
             return record(.incident(.noted(open.id, [news] + evidence)))
         }
@@ -36,11 +36,11 @@ extension Alerting {
     }
 }
 
-// Regions in trouble: a region that is lost for many applications at once is one incident and one page
-// (safety contract, 3.2; failure F10).
+// Regional incidents: a region that is lost for many applications at once is one incident and one page (safety
+// contract, 3.2; failure F10).
 extension Alerting {
-    /// Opens the incident about a region in which an application is active, or adds to it, and pages: the same trouble of several
-    /// applications within a moment is one page.
+    /// Opens the incident about a region in which an application is active, or adds to it, and pages: the same fault in
+    /// several applications within a moment is one page.
     mutating func raise(
         about region: RegionID,
         of application: ApplicationID,
@@ -162,7 +162,7 @@ struct GatheredPages: Sendable {
     private(set) var region: RegionID = ""
     private(set) var pages: [Page] = []
 
-    /// News about the same applications in one message: no one is woken twice in the same second.
+    /// Merges pages about the same applications, so that no one is paged twice in the same second.
     var merged: [Page] {
         pages.reduce(into: []) { merged, page in
             let names = page.parts.map(\.application)
@@ -191,7 +191,8 @@ struct GatheredPages: Sendable {
 }
 
 extension Verdict {
-    /// Whether people who were paged about the other one need not be woken again. Silence is always worse: leases end.
+    /// Whether operators who were paged about the other verdict need no new page. Silence is always worse: leases
+    /// expire.
     fileprivate func isNoWorse(than other: Verdict) -> Bool {
         switch self {
         case .failed: other == .unreachable

@@ -11,9 +11,9 @@ struct StoreWatch: Sendable {
 
     /// The faults of etcd's members, by their summaries.
     fileprivate var faults: [String: StandingFault] = [:]
-    /// Whether the store is kept small; `nil` until it has said so to this leader.
+    /// Whether store maintenance succeeds; `nil` until this leader has a result.
     fileprivate var isKeptSmall: Bool?
-    /// Why it is not, until operators are paged.
+    /// Why maintenance failed, until operators are paged.
     fileprivate var unpagedUpkeep: String?
 
     mutating func noteTidied(failure: String?) { (isKeptSmall, unpagedUpkeep) = (failure == nil, failure) }
@@ -68,7 +68,7 @@ extension Alerting {
         return fatal.map { "until then, the loss of \($0) would end etcd's quorum, and nothing could fail over" }
     }
 
-    /// A lost host or region is one trouble: its member is paged about when its controller is back without it.
+    /// A lost host or region is one incident: its etcd member is paged only if its controller returns without it.
     private func isPagedWithItsController(_ fault: StoreMembers.Fault) -> Bool {
         guard let region = fault.region, offlineControllers.contains(where: { snapshot.places[$0]?.region == region })
         else {
@@ -80,7 +80,7 @@ extension Alerting {
 
     var offlineControllers: [ControllerID] { snapshot.controllerSet.everyone.filter { !context.isThere($0) } }
 
-    /// By then a new leader has probed the members, and has tried to keep the store small.
+    /// By then a new leader has probed the members and run store maintenance.
     private var hasLedForLong: Bool { context.leadsSince.map { now.instant >= $0 + QuorumWatch.patience } ?? false }
 
     var storeDues: [Instant?] {

@@ -2,29 +2,31 @@ import Domain
 import OperatorAPI
 import Runbook
 
-/// This controller as a member of its cluster: what every room has at hand, and the only way from a room to the outside.
+/// The state that all layers share, and their only way to write records and emit effects.
 struct ControllerContext: Sendable {
     let settings: ControllerSettings
     let registration: LeaseRegistration
-    /// When the first transaction of this process had been answered: all that it granted came later.
+    /// When the first transaction of this process was answered. All of its grants are later.
     let startedAt: Instant
     /// What the store has confirmed. Grants, votes and fences rest on this.
     private(set) var snapshot: CoordinationSnapshot
-    /// The fold of the journal. At the leader it includes decisions whose commit is under way, which ``board`` does not have yet; a
-    /// new decision rests on it, so that none is taken twice.
+    /// The fold of the journal. On the leader it includes decisions whose commit is in flight, which ``snapshot`` does
+    /// not have yet. New decisions build on it, so that none is made twice.
     private(set) var cluster: ClusterState
     /// The term that this process leads; `nil` while it follows.
     private(set) var term: Term?
-    /// Since when it leads: a new leader has not heard everybody yet.
+    /// When this process became leader. A new leader has not heard from every agent yet.
     private(set) var leadsSince: Instant?
-    /// The records that other controllers could read when they were last heard: one that is away for a moment comes back as it was.
+    /// The record kinds that each controller could read when last seen. One that is briefly offline is assumed
+    /// unchanged.
     private var journalKinds: [ControllerID: Int] = [:]
 
-    /// The time of the present event.
+    /// The time of the current event.
     private(set) var now: Moment
-    /// What follows from the present event so far.
+    /// The records and effects of the current event so far.
     private(set) var outcome = ControllerOutcome()
-    /// From when on a look may come to something because of the present event; `nil` if that changes nothing.
+    /// The earliest time at which a review may have work because of the current event; `nil` if the event changes
+    /// nothing.
     private(set) var looksAgainAt: Instant?
 
     init(
@@ -39,19 +41,19 @@ struct ControllerContext: Sendable {
         now = Moment(instant: startedAt, wall: Timestamp(milliseconds: 0))
     }
 
-    // MARK: An event, and what follows from it
+    // MARK: Records and effects
 
     mutating func beginEvent(at time: Moment) { (now, outcome, looksAgainAt) = (time, ControllerOutcome(), nil) }
 
-    /// Decides that something has happened. It is part of the state at once; what rests on it waits for the commit.
+    /// Records an event and applies it to the state at once. Effects that depend on it wait for the commit.
     mutating func record(_ event: JournalEvent) {
-        // Only the leader writes: what another process would fold is not what the journal has.
+        // Only the leader writes: on any other process the state would diverge from the journal.
         guard term != nil else { return }
         outcome.records.append(event)
         cluster.apply(event, at: now.wall)
     }
 
-    /// The same for what an execution has decided: it is part of its state already.
+    /// Records events that an execution has already applied to its own state.
     mutating func record(_ events: [JournalEvent], of execution: Execution) {
         cluster.adopt(execution)
         for event in events {
@@ -64,7 +66,7 @@ struct ControllerContext: Sendable {
     mutating func emitNow(_ effect: ControllerEffect) { outcome.immediate.append(effect) }
     mutating func lookAgain(at instant: Instant) { looksAgainAt = min(looksAgainAt ?? instant, instant) }
 
-    // MARK: What the store says
+    // MARK: Updates from the store
 
     mutating func adopt(_ snapshot: CoordinationSnapshot) {
         self.snapshot = snapshot
@@ -78,10 +80,11 @@ struct ControllerContext: Sendable {
 
     // MARK: The other members
 
-    /// A member that could not read the records about people when it was last heard, and so could not lead after one.
+    /// A member that could not read `JournalKinds.people` records when last seen, and so could not lead once one is
+    /// written.
     var olderMember: ControllerID? { member(before: JournalKinds.people) }
 
-    /// Why an order is refused that would write such a record; `nil` if all members can read it, as far as is known.
+    /// Why a command that would write such a record is refused; `nil` if all members can read it, as far as is known.
     var refusalOfNewRecords: String? { refusal(ofKinds: JournalKinds.people) }
 
     func refusal(ofKinds kinds: Int) -> String? {
@@ -94,10 +97,10 @@ struct ControllerContext: Sendable {
         snapshot.controllerSet.everyone.sorted().first { $0 != settings.id && journalKinds[$0, default: kinds] < kinds }
     }
 
-    /// The version of the newest set in the journal, its end that is still being written included.
+    /// The version of the newest controller set in the journal, including records that are not committed yet.
     var journalledSetVersion: ControllerSetVersion { cluster.controllerSet?.version ?? 0 }
 
-    /// Controllers that do not reach the store may still grant.
+    /// Whether a majority is online. Controllers that cannot reach the store may still grant.
     var isMajorityThere: Bool { snapshot.controllerSet.isMajority(where: isThere) }
 
     func isThere(_ controller: ControllerID) -> Bool {
@@ -110,10 +113,10 @@ struct ControllerContext: Sendable {
     }
 }
 
-/// One of the four parts of a controller: ``Monitoring``, ``Alerting``, ``Recovery`` and ``AdminRequests``.
+/// One of the four layers of a controller: ``Monitoring``, ``Alerting``, ``Recovery`` and ``AdminRequests``.
 ///
-/// Each holds the one before it, and so cannot reach one behind it. It can only read what it holds: what it may ask of that stands in
-/// the file that has the room's name.
+/// Each owns the one before it, and so cannot reach a later one. It can only read the layer that it owns; the calls
+/// that it may make into that layer are in the file named after the owner.
 protocol Layer: Sendable {
     var context: ControllerContext { get set }
 }
@@ -126,10 +129,10 @@ extension Layer {
     var isLeader: Bool { context.term != nil }
 
     mutating func record(_ event: JournalEvent) { context.record(event) }
-    /// Has it carried out when the records are committed.
+    /// Emits an effect to be carried out after the records are committed.
     mutating func emit(_ effect: ControllerEffect) { context.emit(effect) }
     mutating func emitNow(_ effect: ControllerEffect) { context.emitNow(effect) }
-    /// Something may come of the next look, though no deadline says so.
+    /// Forces a review on the next tick, although no deadline is due.
     mutating func lookAgain() { context.lookAgain(at: now.instant) }
 
     /// An answer is sent after its records are committed.
@@ -142,10 +145,10 @@ extension Layer {
         emit(.answer(request, OperatorAnswer(outcome, message, body: body)))
     }
 
-    /// A rule whose deadline is missing in its room's `nextDue` is no later than this.
+    /// The fallback deadline: a rule that is missing from its layer's `nextDue` still runs by then.
     var latestDue: Instant { now.instant + .seconds(1) }
 
-    /// The first of the deadlines that is still to come.
+    /// The earliest future deadline, at most `latestDue`.
     func first(of dues: [Instant?]) -> Instant {
         let now = now.instant
         return dues.reduce(latestDue) { first, due in due.map { $0 > now ? min(first, $0) : first } ?? first }

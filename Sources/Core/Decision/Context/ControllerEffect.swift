@@ -8,32 +8,32 @@ package enum ControllerEffect: Sendable {
     case answer(RequestNumber, OperatorAnswer)
     case lease(ApplicationID, LeaseGrantor.Effect)
     case publish(Publication)
-    /// Take down in the store that nothing granted before this version of the controller set is alive.
+    /// Record in the store that all grants from before this version of the controller set have expired.
     case recordOldGrantsEnded(before: ControllerSetVersion)
-    /// Store what is left to guardians when this process stops; answered by the event `left`.
+    /// Store the hand-over grants at shutdown; answered by the event `left`.
     case leave(HandOver)
-    /// Let the store forget what earlier processes of a controller have left.
+    /// Delete the hand-over grants of a controller's earlier processes from the store.
     case forget(HandOver, of: ControllerID)
     /// Any step but those that agents or this machine carry out.
     case perform(StepRequest)
     case inspect(StepRequest)
     case stop(HookKey)
     case lookAtDNS(DNSTask)
-    /// Sets right what has drifted; answered by another look.
+    /// Repairs drifted records; answered by a new DNS observation.
     case repairDNS(DNSTask)
     case adoptDNS(RequestNumber, by: OperatorName, DNSAdoption)
     case notify(PendingNotification)
-    /// Notifies people although this process is not known to lead: the message is about exactly that.
+    /// Notifies the on-call although this process is not known to lead: the message is about exactly that.
     case notifyWithoutQuorum(PendingNotification)
-    /// Records are missing between what is known and what was followed: fold the journal from its beginning.
+    /// There is a gap before the followed records: replay the journal from the start.
     case refold
-    /// How far the clock of the group's name server is from this one's, and what stands beside the records.
+    /// Measures the clock skew of the group's name server, and lists other records at the managed names.
     case measureDNSClock(DNSTask)
-    /// Whether this controller has what a channel needs; nothing is sent.
+    /// Checks that this controller has what a channel needs; nothing is sent.
     case tryChannel(ApplicationID, Channel)
-    /// Who of the contacts is on call now.
+    /// Reads which of the contacts are on call now.
     case readRota(ApplicationID, Rota, [Contact])
-    /// Who has acknowledged a page where it was sent.
+    /// Asks the channel who has acknowledged a page.
     case readAcknowledgements(SentPage)
 }
 
@@ -47,7 +47,7 @@ package struct ControllerOutcome: Sendable {
     package internal(set) var afterCommit: [ControllerEffect] = []
 }
 
-/// The wanted records of one group under an epoch.
+/// The desired records of one group under an epoch.
 package struct DNSTask: Hashable, Sendable {
     package var application: ApplicationID
     package var group: DNSGroup
@@ -68,7 +68,7 @@ extension ApplicationState {
     }
 }
 
-/// An operator's word that a group's records are from now on managed here.
+/// An operator's request that Holdfast manage a group's records from now on.
 package struct DNSAdoption: Hashable, Sendable {
     package var task: DNSTask
     package var override: String?
@@ -87,7 +87,7 @@ package struct PendingNotification: Hashable, Sendable {
     package var channel: Channel
     /// Counted from 1.
     package var attempt: Int
-    /// An earlier try got no answer.
+    /// An earlier attempt got no response.
     package var mayHaveArrived = false
 
     package init(notification: Notification, channel: Channel, attempt: Int = 1) {
@@ -97,11 +97,11 @@ package struct PendingNotification: Hashable, Sendable {
     }
 }
 
-/// Why a notification was not delivered, and whether another try makes sense.
+/// Why a notification was not delivered, and whether to retry.
 package struct DeliveryFailure: Hashable, Sendable {
     package var reason: String
     package var mayRetry: Bool
-    /// It went out, and there was no answer.
+    /// It was sent, but got no response.
     package var mayHaveArrived: Bool
     /// The pause that the receiver asked for.
     package var retryAfter: Duration?
@@ -114,7 +114,7 @@ package struct DeliveryFailure: Hashable, Sendable {
     }
 }
 
-/// A page that a channel shows.
+/// A page that is open on a channel.
 package struct SentPage: Hashable, Sendable {
     package var incident: IncidentID
     package var deduplicationKey: String

@@ -3,22 +3,22 @@ import Domain
 /// The settings of a controller, from its configuration file.
 package struct ControllerSettings: Hashable, Sendable {
     package var id: ControllerID
-    /// Where it stands: agents of its own region alone prove nothing about other regions.
+    /// The controller's region. Agents of that region alone prove nothing about other regions.
     package var region: RegionID
-    /// Where operators reach it, for those who asked another controller; `nil` if that is not known.
+    /// The address to which other controllers redirect operators; `nil` if unknown.
     package var address: String?
     /// Its ``Publication/instance``.
     package var instance: String?
     /// How many applications may be moved at once (failure F10).
     package var mostSimultaneousFailovers: Int
-    /// How long after the store confirmed its leadership a controller may still make calls that nothing outside would
-    /// refuse if they came late (rule S3).
+    /// How long after the store last confirmed its leadership a controller may still make external calls that nothing
+    /// would reject if they arrived late (rule S3).
     package var effectWindow: Duration
 
     /// The dead-man's switch that the leader calls; `nil` if there is none.
     package var deadMan: DeadMan?
 
-    /// Longer than a webhook takes, shorter than people need to react to a message.
+    /// Longer than a webhook takes, shorter than operators need to react to a message.
     package static let defaultEffectWindow = Duration.seconds(10)
 
     package init(
@@ -42,7 +42,7 @@ package struct ControllerSettings: Hashable, Sendable {
     package var place: ControllerPlace { ControllerPlace(region: region, address: address) }
 }
 
-/// One request of an operator, as its shell numbers it.
+/// Identifies one operator request; assigned by the `Controller` actor.
 package struct RequestNumber: Counter {
     package let rawValue: UInt64
     package init(rawValue: UInt64) { self.rawValue = rawValue }

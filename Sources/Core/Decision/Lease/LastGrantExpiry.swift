@@ -1,18 +1,18 @@
 import Domain
 
-/// Times the last grants that other controllers have left in the store, so that one which returns need not count them from its start
-/// (safety contract, 3.1 rule 6).
+/// Tracks the expiry of the hand-over grants that other controllers stored at graceful shutdown, so that a returning
+/// controller need not wait them out from its own start (safety contract, 3.1 rule 6).
 ///
-/// A guardian counts a last grant from the moment at which it sent the report that is stored with it, and that was before it was stored.
-/// So whoever has read it in the store knows that it is dead `longestHold` later, on any clock.
+/// A lease holder times a hand-over grant from when it sent the report stored with it, which was before the grant was
+/// stored. So anyone who has read the grant from the store knows that it has expired `longestHold` later, on any clock.
 package struct LastGrantExpiry: Sendable {
     private var seen: [ControllerID: (handOver: HandOver, deadAt: Instant)] = [:]
 
     package init() {}
 
     /// - Parameters:
-    ///   - handOvers: what the store has shown, however long ago.
-    ///   - now: a moment after it has shown that.
+    ///   - handOvers: as read from the store, however long ago.
+    ///   - now: a time after that read.
     package mutating func observe(_ handOvers: [ControllerID: HandOver], at now: Instant) {
         let before = seen
         seen = [:]
@@ -24,7 +24,7 @@ package struct LastGrantExpiry: Sendable {
         }
     }
 
-    /// The controllers whose last grants are all dead, with those grants.
+    /// The controllers whose hand-over grants have all expired, with those grants.
     package func expired(at now: Instant) -> [(controller: ControllerID, handOver: HandOver)] {
         seen.filter { $1.deadAt <= now }.sorted { $0.key < $1.key }.map { ($0, $1.handOver) }
     }

@@ -1,6 +1,6 @@
 import Domain
 
-// What a keeper is told, and what it orders.
+// The events and effects of a grantor.
 extension LeaseGrantor {
     /// The state of this controller's vote.
     package enum VoteState: Hashable, Sendable {
@@ -20,11 +20,12 @@ extension LeaseGrantor {
         /// Whether this controller wants the epoch to end, for the open proposal with this number.
         case agreed(ProposalNumber, Bool)
         case guardingChanged(Guarding?)
-        /// The agents that people have drained: what these say about epochs does not count.
+        /// The drained agents, whose epoch claims are ignored.
         case drainsChanged(Set<AgentID>)
-        /// Nothing is granted up to this epoch: a person has to say first where the application is active (rule 8).
+        /// Nothing is granted up to this epoch: an operator must first declare where the application is active (rule
+        /// 8).
         case holdChanged(Epoch)
-        /// The store answered an order to raise the terms: the terms that are now known to be stored, if any.
+        /// The result of `raiseTerms`: the terms that are now known to be stored, if any.
         case raiseEnded(LeaseTerms?)
         case voteEnded(Vote, StoreResult)
         case withdrawalEnded(WithdrawalResult)
@@ -33,7 +34,7 @@ extension LeaseGrantor {
 
     package enum StoreResult: Hashable, Sendable {
         case stored
-        /// Certainly not stored by this try; an earlier try may have been.
+        /// Definitely not stored by this attempt; an earlier attempt may have been.
         case refused
         /// It may have been stored, or may still be.
         case unknown
@@ -55,9 +56,9 @@ extension LeaseGrantor {
 
     /// How the plan keeps two regions from writing at once.
     package enum Guarding: Hashable, Sendable {
-        /// With the terms of grants, and of the last ones before a planned stop.
+        /// With the terms of regular grants, and of the hand-over grants issued at graceful shutdown.
         case leases(LeaseTerms, handOver: LeaseTerms)
-        /// Nothing is granted, so there is nothing to wait for: people answer for the fence.
+        /// Nothing is granted, so there is nothing to wait for: operators are responsible for fencing.
         case nothing
     }
 }
@@ -68,7 +69,7 @@ package struct LeaseRegistration: Hashable, Sendable {
     package var process: ProcessNumber
     package var controllerSet: ControllerSetDescription
     package var longestTerms: LeaseTerms
-    /// The last grants that earlier processes of the controller left to guardians.
+    /// The hand-over grants that earlier processes of the controller issued.
     package var handOver: HandOver
 
     package init(
@@ -86,13 +87,13 @@ package struct LeaseRegistration: Hashable, Sendable {
     }
 }
 
-/// A guardian that sent a report just now.
+/// A lease holder that sent a report just now.
 package struct ReportingLeaseHolder: Hashable, Sendable {
     package var process: AgentProcess
     package var region: RegionID
     package var report: ReportNumber
     package var lease: LeaseReport
-    /// Its fence keeps the bound that the plan asks for.
+    /// Its fence closes within the timeout that the plan requires.
     package var hasSoundFence: Bool
 
     package init(
@@ -121,39 +122,40 @@ package struct EpochClaim: Hashable, Sendable {
     }
 }
 
-/// The last grant to one guardian process.
+/// The most recent grant to one lease holder process.
 struct LedgerEntry: Hashable, Sendable {
-    /// When this process granted last; ``Instant/boot`` if it has granted nothing yet.
+    /// When this process last issued a grant; ``Instant/boot`` if never.
     var grantedAt: Instant
     /// The highest report number that was answered with a grant, by any process of this controller.
     var report: ReportNumber
-    /// The longest terms that it was ever granted under by this process.
+    /// The longest terms that this process has ever granted to the holder.
     var terms: LeaseTerms
-    /// The highest `fencedSince` that it has reported.
+    /// The highest `fencedSince` that the holder has reported.
     var fencedSince: ReportNumber
     var heardAt: Instant
-    /// The last grant that an earlier process left to it.
+    /// The hand-over grant that an earlier process issued to the holder.
     var left: Left?
 
-    /// A grant that has outlasted its process.
+    /// A grant that has outlived the controller process that issued it.
     struct Left: Hashable, Sendable {
         var entry: HandOver.Entry
-        /// Until then a guardian may write under it, its fence included.
+        /// Until then the holder may write under it, including the fence timeout.
         var until: Instant
-        /// The guardian has reported a newer grant, so that only seconds are left of this one.
+        /// The holder has reported a newer grant, so this one expires within seconds.
         var isReplaced = false
     }
 
-    /// When the last grant is dead on any clock, its fence included.
+    /// When the most recent grant has expired on any clock, including the fence timeout.
     var deadAt: Instant { max(grantedAt + terms.longestHold, left?.until ?? .boot) }
-    /// No grant of it is alive, and it is not heard any more.
+    /// All of the holder's grants have expired, and it no longer reports.
     func isOver(at now: Instant) -> Bool { deadAt <= now && !isHeard(at: now) }
-    /// It was heard within the time that a possibly valid grant lasts, its fence included. An expired last grant delays nothing.
+    /// The holder has reported within the lifetime of a possibly valid grant, including the fence timeout. An expired
+    /// hand-over grant delays nothing.
     func isHeard(at now: Instant) -> Bool {
         let left = left.flatMap { $0.until > now ? $0.entry.terms.longestHold : nil }
         return heardAt + max(terms.longestHold, left ?? .zero) > now
     }
-    /// It has fenced after the last report that was granted a lease.
+    /// The holder fenced after the last report that was answered with a grant.
     var isConfirmedFenced: Bool { fencedSince > report }
 }
 

@@ -12,7 +12,7 @@ package struct LeaseGrantor: Sendable {
     package private(set) var snapshot: ApplicationSnapshot
     package private(set) var vote = VoteState.none
     private var controllerSet: ControllerSetDescription
-    /// The grants of the present epoch by agent: kept until no clock can still count them.
+    /// The grants of the current epoch by agent process, kept until they have expired on any clock.
     private var ledger: [AgentProcess: LedgerEntry] = [:]
     private var agreesTo: ProposalNumber?
     /// The highest epoch that each agent has reported, where the store has not reached it.
@@ -22,36 +22,36 @@ package struct LeaseGrantor: Sendable {
     private var drained: Set<AgentID> = []
     private var heldEpoch: Epoch = 0
     private var sequence: VoteSequence
-    /// How the plan guards the application; nothing is granted and nothing voted without a plan.
+    /// The plan's fencing mode. Without a plan there are no grants and no votes.
     private var guarding: Guarding?
     /// The longest terms that are known to be stored.
     private var storedTerms: LeaseTerms
-    /// The last grants, since the process began to stop: from then on it makes no others.
+    /// The hand-over grants, set when shutdown begins. After that, this process issues no other grants.
     private var handedOver: [HandOver.Entry]?
-    /// An order to the store is on its way; the next one waits for its answer.
+    /// A store request is in flight; the next one waits for its response.
     private var awaitsStore = false
     private var awaitsTerms = false
-    /// Not before then is an order repeated whose answer was no.
+    /// The earliest time to retry a failed store request.
     private var retryAt = Instant.boot
-    /// Not before then is a vote cast again that the store has refused: it may refuse the next one too.
+    /// The earliest time to recast a vote that the store refused: it may refuse the next one too.
     private var castAgainAt = Instant.boot
-    /// When to look again for guardians that are long gone.
+    /// When to next prune lease holders that are long gone.
     private var pruneAt = Instant.boot
-    /// Before then a vote cannot be cast, unless a guardian reports that it has fenced.
+    /// No vote can be cast before then, unless a lease holder reports that it has fenced.
     private var provableFrom = Instant.boot
-    /// Until then, what was granted under an earlier controller set may be alive.
+    /// Until then, grants issued under an earlier controller set may be valid.
     private var earlierSetsGrantUntil: Instant
-    /// Until then, guardians that this process does not know may write under grants of its predecessor (rule 6).
+    /// Until then, lease holders that this process does not know may write under grants of its predecessor (rule 6).
     private let strangersHoldUntil: Instant
-    /// Until then, last grants of its predecessors may be alive.
+    /// Until then, hand-over grants of earlier processes may be valid.
     private var inheritedUntil = Instant.boot
     private let startedAt: Instant
 
     /// - Parameters:
     ///   - application: what the grants and votes are for.
     ///   - registration: what the first transaction of this process returned.
-    ///   - board: what that transaction read.
-    ///   - now: a moment not before that transaction was sent.
+    ///   - snapshot: what that transaction read.
+    ///   - now: a time no earlier than when that transaction was sent.
     package init(
         application: ApplicationID,
         registration: LeaseRegistration,
@@ -104,37 +104,39 @@ package struct LeaseGrantor: Sendable {
                 proposalsOver: snapshot.proposalsOver
             )
         }
-        // While it agrees, a review goes through the whole ledger.
+        // While this controller agrees to a proposal, a review scans the whole ledger, so it is skipped if nothing
+        // changed.
         return (answer, isNews || !isAgreed || provableFrom <= now ? review(at: now) : [])
     }
 
-    /// Epochs above the given one that guardians reported before they heard of the present epoch.
+    /// Epochs above the given one that lease holders reported before they heard of the current epoch.
     package func claims(above epoch: Epoch) -> [EpochClaim] {
         firstClaims.filter { $0.value > epoch && $0.value < snapshot.assignment.epoch }
             .map { EpochClaim(agent: $0.key, epoch: $0.value) }
             .sorted { $0.agent < $1.agent }
     }
 
-    /// Guardians that know an epoch above the store's: the store was set back, this controller's view of it is late, or they are
-    /// wrong. Nothing is granted until that is resolved (rule 8).
+    /// Lease holders that know an epoch above the store's: the store was rolled back, this controller's view of it
+    /// lags, or they are wrong. Nothing is granted until that is resolved (rule 8).
     ///
-    /// One agent must not be able to stop an application for ever. A person who drains it declares it wrong; if the store was really
-    /// set back, every guardian that was active then reports the same, so that draining one opens nothing.
+    /// One agent must not be able to stop an application forever, so an operator can declare it wrong by draining it.
+    /// If the store really was rolled back, every holder that was active then reports the same, so draining one opens
+    /// nothing.
     package var guardiansAhead: [EpochClaim] {
         laterEpochs.filter { !drained.contains($0.key) }
             .map { EpochClaim(agent: $0.key, epoch: $0.value) }
             .sorted { $0.agent < $1.agent }
     }
 
-    /// Grants carry this set from now on. An earlier one never comes back: a message that shows it is late.
+    /// Grants carry this set from now on. A message with an earlier set is stale and is ignored.
     package mutating func adopt(_ set: ControllerSetDescription) {
         guard set.version > controllerSet.version else { return }
         controllerSet = set
         earlierSetsGrantUntil = ledger.values.map(\.deadAt).reduce(strangersHoldUntil, max)
     }
 
-    /// Whether it grants under this set or a later one, and nothing that it, or a process of this controller before, granted
-    /// under an earlier one is alive (rule 7).
+    /// Whether this controller grants under this set version or a later one, and all grants under earlier ones have
+    /// expired, including those of its earlier processes (rule 7).
     package func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
         controllerSet.version >= version && earlierSetsGrantUntil <= now
     }
@@ -175,7 +177,7 @@ extension LeaseGrantor {
     /// Whether this controller agrees to the proposal that is open: it has stopped granting.
     private var isAgreed: Bool { snapshot.openProposal != nil && snapshot.openProposal?.number == agreesTo }
 
-    /// - Returns: whether less than before may be alive of what was granted to it.
+    /// - Returns: whether the report may have shortened the validity of the holder's grants.
     private mutating func noteHeard(_ guardian: ReportingLeaseHolder, at now: Instant) -> Bool {
         let agent = guardian.process.agent
         firstClaims[agent] = firstClaims[agent] ?? guardian.lease.highestEpoch
@@ -208,8 +210,7 @@ extension LeaseGrantor {
         )
     }
 
-    /// Forgets processes that are long gone: their grants are dead, and they are not heard any more. That changes nothing but the
-    /// memory that they take, so it is seldom done.
+    /// Drops processes whose grants have expired and that no longer report. This only frees memory, so it runs rarely.
     private mutating func prune(at now: Instant) {
         guard pruneAt <= now else { return }
         pruneAt = now + Self.pruneInterval
@@ -224,15 +225,15 @@ extension LeaseGrantor {
         if let terms { storedTerms = storedTerms.union(terms) } else { retryAt = now + Self.retryPause }
     }
 
-    /// Long enough not to press a store that is in trouble, short beside a lease.
+    /// Long enough not to hammer a struggling store, but short compared with a lease.
     private static var retryPause: Duration { .milliseconds(250) }
 }
 
 // MARK: The vote
 
 extension LeaseGrantor {
-    /// Takes over the state of the store. A closed proposal ends its votes and never opens again: a board that shows it open is
-    /// out of date.
+    /// Adopts the store's state. Closing a proposal ends its votes, and it never reopens: a snapshot that shows it open
+    /// is stale.
     private mutating func learn(_ newer: ApplicationSnapshot) {
         guard newer.assignment.epoch >= snapshot.assignment.epoch, newer.proposalsOver >= snapshot.proposalsOver,
             newer.lastProposal >= snapshot.lastProposal
@@ -251,8 +252,8 @@ extension LeaseGrantor {
         }
     }
 
-    /// An epoch that has ended is never granted again, so nothing that was granted under it has to be waited for: guardians
-    /// count grants of one epoch only, and a majority of controllers has promised that theirs are dead.
+    /// An epoch that has ended is never granted again, so its grants need not be waited for: lease holders count grants
+    /// of one epoch only, and a majority of controllers has promised that theirs have expired.
     private mutating func forgetEndedEpoch() {
         vote = .none
         agreesTo = nil
@@ -291,7 +292,7 @@ extension LeaseGrantor {
         }
     }
 
-    /// Does what the present state asks for, one order to the store at a time.
+    /// Returns the effects that the current state requires, one store request at a time.
     private mutating func review(at now: Instant) -> [Effect] {
         guard now >= retryAt else { return [.wake(at: retryAt)] }
         return raiseTermsIfNeeded() + reviewVote(at: now)
@@ -351,20 +352,20 @@ extension LeaseGrantor {
         isPlanted(.strangersAreNotWaitedFor) ? .boot : max(strangersHoldUntil, unknownLeftUntil)
     }
 
-    /// A restored store does not know the last grants from after its backup: any guardian may have one.
+    /// A restored store lacks the hand-over grants issued after its backup: any lease holder may have one.
     private var unknownLeftUntil: Instant {
         guard snapshot.assignment.epoch <= heldEpoch, case .leases(_, let handOver)? = guarding else { return .boot }
         return startedAt + handOver.longestHold
     }
 
-    /// When the last possible write under a grant of this controller ends, if it gives no other; `nil` if there are no leases.
+    /// When the last possible write under this controller's grants ends, if it issues no more; `nil` without leases.
     var grantsEnd: Instant? {
         guard case .leases? = guarding else { return nil }
         return end(of: Array(ledger.values))
     }
 
-    /// From when on it is certain that no guardian can write under a grant of this controller: now or earlier, later by
-    /// waiting, or `nil` while only a confirmation can tell (rule 3).
+    /// When it is certain that no lease holder can write under a grant of this controller: in the past, in the future
+    /// (by waiting), or `nil` while only a fence confirmation can prove it (rule 3).
     private func provenAt(_ proof: Proposal.Proof, at now: Instant) -> Instant? {
         guard guarding != nil else { return nil }
         let unconfirmed = ledger.values.filter { !$0.isConfirmedFenced }
@@ -374,22 +375,22 @@ extension LeaseGrantor {
         return end(of: unconfirmed)
     }
 
-    /// When the last of them is dead, and what this process does not know of too.
+    /// When all of these grants have expired, and also any that this process does not know of.
     private func end(of grants: [LedgerEntry]) -> Instant { grants.map(\.deadAt).reduce(strangersMayWriteUntil, max) }
 }
 
-// MARK: A planned stop
+// MARK: Graceful shutdown
 
-// A planned stop (safety contract, 3.1 "Availability of leases"). The last grants of a process are long, so that its
-// restart fences no region, and they are stored before they are given. The next process counts as having given them
-// (rule 6). Each ends when its guardian has fenced, when its time has passed, or soon after the guardian reports that
-// it holds a newer grant.
+// Graceful shutdown (safety contract, 3.1 "Availability of leases"). The last grants of a process, its hand-over
+// grants, are long, so that its restart fences no region. They are stored before they are issued, and the next process
+// counts as having issued them (rule 6). Each ends when its holder has fenced, when it expires, or soon after the
+// holder reports a newer grant.
 extension LeaseGrantor {
-    /// Takes over what processes of this controller before have left for the present epoch.
+    /// Adopts the hand-over grants that earlier processes of this controller issued for the current epoch.
     ///
     /// - Parameters:
     ///   - handOver: what the first transaction of this process returned.
-    ///   - now: a moment not before that transaction was sent: they were left before.
+    ///   - now: a time no earlier than when that transaction was sent; the grants were issued before it.
     private mutating func inherit(_ handOver: HandOver, at now: Instant) {
         for entry in handOver.entries where entry.application == application && entry.epoch == snapshot.assignment.epoch
         {
@@ -406,8 +407,10 @@ extension LeaseGrantor {
         earlierSetsGrantUntil = max(earlierSetsGrantUntil, inheritedUntil)
     }
 
-    /// A guardian accepts no grant that answers an older report than its present grant of the same controller, and a last grant
-    /// answers no report after the one that is stored with it. Earlier promises to the fence end with
+    /// Shortens a hand-over grant once its holder reports a newer grant.
+    ///
+    /// A holder accepts no grant for an older report than its current grant from the same controller, and a hand-over
+    /// grant answers no report after the one stored with it. Deadlines already passed to the fence expire within
     /// ``LeaseTerms/longestPromise``.
     private func left(_ entry: LedgerEntry, after lease: LeaseReport, at now: Instant) -> LedgerEntry.Left? {
         guard var left = entry.left, lease.held[controller] ?? 0 > left.entry.report else { return entry.left }
@@ -416,19 +419,19 @@ extension LeaseGrantor {
         return left
     }
 
-    /// Whether the guardian reports a grant of this controller, and not just the last one of an earlier process.
+    /// Whether the holder reports a grant of this controller other than the hand-over grant of an earlier process.
     func holdsOwnGrant(_ guardian: AgentProcess, _ lease: LeaseReport) -> Bool {
         guard let held = lease.held[controller] else { return false }
         return ledger[guardian]?.left.map { held > $0.entry.report } ?? true
     }
 
-    /// Last grants of earlier processes that may still be valid.
+    /// Hand-over grants of earlier processes that may still be valid.
     package func leftAlive(at now: Instant) -> [HandOver.Entry] {
         ledger.values.compactMap(\.left).filter { $0.until > now }.map(\.entry)
     }
 
-    /// A last grant of an earlier process that a vote would have to wait out in full: its guardian has reported neither a newer grant nor
-    /// a closed fence.
+    /// A last grant of an earlier process that a vote would have to wait out in full: its lease holder has reported
+    /// neither a newer grant nor a closed fence.
     func awaitedGrant(at now: Instant) -> AwaitedGrant? {
         guard now < inheritedUntil else { return nil }
         let awaited = ledger.values.filter { !$0.isConfirmedFenced }.compactMap(\.left).filter {
@@ -437,21 +440,23 @@ extension LeaseGrantor {
         return awaited.map(\.entry).min { $0.guardian < $1.guardian }.map(AwaitedGrant.init)
     }
 
-    // MARK: The stop
+    // MARK: Issuing hand-over grants
 
-    /// From now on this process grants nothing but what it returns here, when that is stored.
+    /// From now on this process issues only the grants returned here, and only once they are stored.
     ///
     /// - Parameters:
-    ///   - connected: the processes that can be told. One that has ended would never report a newer grant, and a failover would wait for
-    ///     all of its last one.
-    ///   - now: the present time.
-    /// - Returns: the last grants: to each of them that holds one of this process, and what is left of processes before.
+    ///   - connected: the agent processes that can be reached. One that has exited would never report a newer grant,
+    ///     and a failover would have to wait out its whole hand-over grant.
+    ///   - now: the current time.
+    /// - Returns: a hand-over grant for each of them that holds a grant of this process, plus the still valid ones of
+    ///   earlier processes.
     package mutating func beginHandOver(to connected: Set<AgentProcess>, at now: Instant) -> [HandOver.Entry] {
         var entries = Dictionary(leftAlive(at: now).map { ($0.guardian, $0) }, uniquingKeysWith: { $1 })
         var given: [HandOver.Entry] = []
         if case .leases(_, let terms)? = guarding, mayGrant, isGrantable {
             for (guardian, entry) in ledger where entry.holdsGrant(at: now) && connected.contains(guardian) {
-                // The guardian may not have heard any grant of this process: then it holds the one before, which may be longer.
+                // The holder may not have received any grant of this process. Then it still holds the previous one,
+                // which may be longer.
                 let before = entries[guardian]?.terms ?? terms
                 given.append(
                     HandOver.Entry(
@@ -469,9 +474,9 @@ extension LeaseGrantor {
         return Array(entries.values)
     }
 
-    /// The last grants, when they are stored: each answers once more the report that was answered last.
+    /// Issues the hand-over grants once they are stored. Each is a second answer to the most recently answered report.
     ///
-    /// - Returns: to whom, for which report, and what; nothing where the epoch is about to end.
+    /// - Returns: the recipient, report and answer of each; empty if the epoch is about to end.
     package mutating func giveHandOver(at now: Instant) -> [(HandOver.Entry, LeaseAnswer)] {
         guard mayGrant, isGrantable else { return [] }
         return (handedOver ?? []).filter { $0.epoch == snapshot.assignment.epoch }.map { entry in
@@ -492,7 +497,7 @@ extension LeaseGrantor {
 }
 
 extension LedgerEntry {
-    /// Whether a grant of this process is alive and its guardian not fenced since.
+    /// Whether a grant of this process is valid and its holder has not fenced since.
     fileprivate func holdsGrant(at now: Instant) -> Bool {
         grantedAt + terms.ttl > now && fencedSince <= report
     }

@@ -10,7 +10,7 @@ extension ControllerMachine {
     package enum Event: Sendable {
         case boardChanged(CoordinationSnapshot)
         case electionWon(Term)
-        /// Leadership is gone, or a commit failed. What was decided but not committed is forgotten: the state is this.
+        /// Leadership was lost, or a commit failed. Uncommitted decisions are discarded in favour of this state.
         case leadershipLost(ClusterState)
         /// Records of another leader, in order.
         case followed([JournalRecord])
@@ -20,7 +20,7 @@ extension ControllerMachine {
         case agentDisconnected(AgentID)
         case agentSaid(AgentID, RegionID, AgentMessage)
         case asked(RequestNumber, by: OperatorName, OperatorCommand, key: IdempotencyKey? = nil)
-        /// An operator's plan, as it was read.
+        /// An operator's plan, already parsed.
         case planOffered(RequestNumber, by: OperatorName, PlanOffer, key: IdempotencyKey? = nil)
         case leaseStoreAnswered(ApplicationID, LeaseGrantor.Event)
         case stepEnded(HookKey, Execution.TryResult)
@@ -28,15 +28,15 @@ extension ControllerMachine {
         case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
         case dnsAdopted(RequestNumber, by: OperatorName, DNSAdoption, failure: String?)
         case dnsClockMeasured(DNSTask, DNSClockReading)
-        /// What stands beside the records of the group.
+        /// Other records at the group's names.
         case dnsNeighboursSeen(DNSTask, [DNSNeighbour])
         /// The coordination store has answered this process, with any result.
         case storeAnswered(ago: Duration)
         /// The coordination store has refused to work, or could not be reached, for this reason.
         case storeFailed(String)
-        /// The members of the coordination store were probed, with another result than before.
+        /// A probe of the coordination store's members returned a changed result.
         case storeProbed(StoreProbe)
-        /// The process is to stop by plan, and gives up its leadership.
+        /// Graceful shutdown has begun; the process gives up its leadership.
         case stopOrdered
         /// The answer to ``ControllerEffect/leave(_:)``.
         case left(isStored: Bool)
@@ -49,21 +49,21 @@ extension ControllerMachine {
         case channelTried(ApplicationID, Channel, failure: String?)
         /// The answer to ``ControllerEffect/readRota(_:_:_:)``.
         case turnSeen(ApplicationID, Rota, Turn?, failure: DeliveryFailure?)
-        /// The answer to ``ControllerEffect/readAcknowledgements(_:)``, the first one first.
+        /// The answer to ``ControllerEffect/readAcknowledgements(_:)``, oldest first.
         case acknowledgementsSeen(SentPage, [Acknowledgement], failure: DeliveryFailure?)
         /// Someone has opened the link in a page, and acknowledges it.
         case acknowledgedByLink(LinkAcknowledgement)
-        /// The store has tried to stay small: why it cannot, if so.
+        /// Store maintenance has run; `failure` says why it could not keep the store small.
         case storeTidied(failure: String?)
-        /// A peer has shown a certificate that people have to see to.
+        /// A peer presented a certificate that needs an operator's attention.
         case certificateShown(PeerIdentity, CertificateFault)
-        /// Time has gone on; comes several times a second.
+        /// A timer tick; arrives several times a second.
         case ticked
     }
 }
 
 extension ControllerMachine.Event {
-    /// Whether the next look has the same result as the last one, unless a room finds news in it.
+    /// Whether the event leaves the next review's result unchanged, unless a layer schedules a review.
     var isRoutine: Bool {
         switch self {
         case .ticked, .storeAnswered, .storeFailed, .agentSaid(_, _, .report): true

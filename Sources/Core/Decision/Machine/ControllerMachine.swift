@@ -2,20 +2,20 @@ import Domain
 import OperatorAPI
 import Runbook
 
-/// Everything one controller decides: it watches, grants and votes; as leader it also proposes, commits and recovers.
+/// Everything one controller decides: it monitors, grants and votes; as leader it also proposes, commits and recovers.
 ///
-/// The decisions are taken in four rooms (``Layer``). This type only knows which event goes to which room, and in which order.
+/// The decisions are made in four layers (``Layer``). This type only routes events to them, in the right order.
 package struct ControllerMachine: Sendable {
-    /// After a look that came to nothing, the next ones would find nothing either.
+    /// After a review that had no effect, further reviews are skipped for a while.
     struct Idle: Sendable {
-        /// Unless something happens before.
+        /// Unless an event ends the idle period earlier.
         var until: Instant
         var excusesSilence: Bool
     }
 
-    /// The outermost room, which holds the others.
+    /// The outermost layer, which owns the others.
     private(set) var layers: AdminRequests
-    /// `nil` while something may come of the next look.
+    /// `nil` while the next review may have work.
     private(set) var idle: Idle?
 
     /// Begins with what the first transaction of this process returned, the fold of the journal, and a moment after that
@@ -99,7 +99,7 @@ package struct ControllerMachine: Sendable {
         }
     }
 
-    /// What it finds is handed on to the rooms above it.
+    /// Passes Monitoring's findings on to the layers above it.
     private mutating func monitoring(_ event: Monitoring.Event) {
         for finding in layers.tell(monitoring: event) {
             alerting(.found(finding))
@@ -119,7 +119,7 @@ package struct ControllerMachine: Sendable {
         let outcome = layers.context.outcome
         idle = nil
         guard outcome.records.isEmpty, outcome.immediate.isEmpty, outcome.afterCommit.isEmpty else { return }
-        // The deadlines of thousands of agents are asked for last.
+        // Monitoring's deadlines are computed last, because they cover thousands of agents.
         let due = min(layers.context.looksAgainAt ?? layers.latestDue, layers.recovery.nextDue, layers.alerting.nextDue)
         guard due > now else { return }
         idle = Idle(
@@ -139,7 +139,7 @@ package struct ControllerMachine: Sendable {
         monitoring(.lookEnded)
     }
 
-    /// What a leader decides as soon as the board or the time may allow it.
+    /// The leader's decisions, made whenever a new snapshot or the passage of time may enable them.
     private mutating func decide() {
         monitoring(.decisionsBegan)
         for pair in layers.monitoring.verdicts.judges.keys { monitoring(.verdictIsDue(pair)) }
@@ -148,7 +148,7 @@ package struct ControllerMachine: Sendable {
     }
 }
 
-// What the shell may ask between events. The rooms say what each means.
+// Queries that the `Controller` actor may make between events. They are documented in the layers.
 extension ControllerMachine {
     package var settings: ControllerSettings { layers.settings }
     package var snapshot: CoordinationSnapshot { layers.snapshot }

@@ -1,8 +1,8 @@
 import Domain
 
-/// When an agent was heard, and why not now.
+/// When an agent last reported, and what may explain its silence.
 ///
-/// Looks ask this of thousands of agents. These are plain numbers: reading them copies nothing else of the agent.
+/// Reviews read this for thousands of agents, so it holds only plain values that are cheap to copy.
 package struct AgentLiveness: Hashable, Sendable {
     /// When its last report came, or since when this controller has been waiting for the first.
     package internal(set) var heardAt: Instant
@@ -12,7 +12,8 @@ package struct AgentLiveness: Hashable, Sendable {
     /// The end of an announced absence.
     package internal(set) var awayUntil: Instant?
     package internal(set) var isDrained = false
-    /// Since when it looks at other regions for all agents of its own, so that its view of them counts; `nil` if it does not.
+    /// Since when it has been one of its region's observers, whose probes of other regions count; `nil` if it is not
+    /// one.
     var observerSince: Instant? = Instant.boot
     var isObserver: Bool { observerSince != nil }
     /// All its results about other regions are fresh, as those of observers are.
@@ -21,7 +22,7 @@ package struct AgentLiveness: Hashable, Sendable {
     /// Whether it is expected to report: enrolled, not drained, and heard within a day (safety contract, 3.3).
     func isExpected(at now: Instant) -> Bool { !isDrained && heardAt + Self.forgottenAfter > now }
 
-    /// Whether it is silent, and neither an announced absence nor this controller's own trouble explains that.
+    /// Whether it is silent, and neither an announced absence nor this controller's own isolation explains that.
     func isMissing(after silence: Duration, at now: Instant) -> Bool {
         isUnheard(for: silence, at: now) && deafUntil + silence <= now
     }
@@ -32,20 +33,20 @@ package struct AgentLiveness: Hashable, Sendable {
         return heardAt + silence <= now
     }
 
-    /// When the first report did not come that should have: not before the end of an announced absence, or of this controller's
-    /// own trouble.
+    /// When the first missed report was due: not before the end of an announced absence or of this controller's own
+    /// isolation.
     func missingSince(every period: Duration) -> Instant { max(max(heardAt, deafUntil) + period, awayUntil ?? .boot) }
 
     /// Whether its last report is fresh enough to count. During an announced absence an agent is not missing, but its earlier reports
     /// prove nothing.
     func isHeard(within silence: Duration, at now: Instant) -> Bool { hasReported && heardAt + silence > now }
 
-    /// Whether it counts as heard until then.
+    /// Whether it counts as reporting until `end`.
     func isWell(until end: Instant, silence: Duration) -> Bool {
         heardAt + silence > end && awayUntil == nil
     }
 
-    /// When time alone next changes what it says.
+    /// The next time at which its liveness changes without any event.
     func nextChange(after silences: [Duration], from now: Instant) -> Instant? {
         var next: Instant?
         func note(_ due: Instant) { if due > now { next = min(next ?? due, due) } }
@@ -78,10 +79,10 @@ extension AgentView {
     package func isHeard(within silence: Duration, at now: Instant) -> Bool { pulse.isHeard(within: silence, at: now) }
 }
 
-/// When the latest reports of one agent process came.
+/// The arrival times of one agent process's latest reports.
 ///
-/// A report may be under way for long, so its arrival tells little about when it was sent. But if it refers to the answer to an
-/// earlier report, it was sent after that one had arrived.
+/// A report may be in transit for long, so its arrival says little about when it was sent. But if it refers to the
+/// answer to an earlier report, it was sent after that report arrived.
 struct ReportArrivals: Hashable, Sendable {
     private struct Arrival: Hashable, Sendable {
         var number: ReportNumber
@@ -91,7 +92,7 @@ struct ReportArrivals: Hashable, Sendable {
     private var process: ProcessNumber?
     private var arrivals: [Arrival] = []
 
-    /// A moment before the report was sent, on the clock of the asking controller; `nil` while none is known.
+    /// A lower bound on when the report was sent, on this controller's clock; `nil` if unknown.
     func moment(before report: AgentReport, as controller: ControllerID) -> Instant? {
         guard report.process == process, let answered = report.leases.compactMap({ $0.held[controller] }).max() else {
             return nil

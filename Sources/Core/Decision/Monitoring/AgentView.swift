@@ -2,11 +2,11 @@ import Domain
 
 /// One agent, as one controller knows it.
 ///
-/// Many looks go through thousands of these, and copy each: what it has told is behind one reference.
+/// Reviews iterate over and copy thousands of these, so the reported data is behind a single reference.
 package struct AgentView: Hashable, Sendable {
     package let id: AgentID
     package let region: RegionID
-    /// Its place in line for a part that only some agents have.
+    /// A stable hash of the ID that breaks ties when observers are chosen.
     let lot: UInt64
     package internal(set) var pulse: AgentLiveness
     package var isDrained: Bool {
@@ -17,14 +17,14 @@ package struct AgentView: Hashable, Sendable {
         }
     }
     package var isConnected = false
-    /// The journal has it, in this region.
+    /// The journal has it enrolled in this region.
     var isEnrolled = false
     var isNewcomer: Bool { isConnected && !isEnrolled }
     /// Some of its checks are down, cannot be run or warn.
     private(set) var isTroubled = false
-    /// Grows with everything that may change what any judgement makes of this agent, but for the passing of time.
+    /// Incremented by every change that may affect any verdict, other than the passage of time.
     private var significance: UInt64 = 0
-    /// Grows likewise, with what concerns judgements for one application only.
+    /// The same, for changes that affect only one application's verdicts.
     private var significances: [ApplicationID: UInt64] = [:]
     /// After the start of this controller, healthy agents have connected by then.
     package internal(set) var returnsBy = Instant.boot
@@ -36,7 +36,7 @@ package struct AgentView: Hashable, Sendable {
             pulse.awayUntil = newValue
         }
     }
-    /// When it connected. It can be given orders from then on, though it has reported nothing yet.
+    /// When its hello arrived. It can receive requests from then on, even before its first report.
     private var greetedAt = Instant.boot
     @Shared private var told = Told()
 
@@ -50,7 +50,7 @@ package struct AgentView: Hashable, Sendable {
     var downSince: [SeenCheck: Instant] { told.downSince }
     /// Since when checks that pass have warned without a break.
     var warnedSince: [SeenCheck: Instant] { told.warnedSince }
-    /// Since when standbys have got nothing from their sources.
+    /// Since when standbys have received nothing from their sources.
     var stoppedSince: [SeenCheck: Instant] { told.stoppedSince }
 
     private struct Told: Hashable {
@@ -62,11 +62,11 @@ package struct AgentView: Hashable, Sendable {
         var olderReturnedAt: Instant?
         /// Checks that were seen up since their plan was applied, also by earlier processes of the agent.
         var seenUp: Set<SeenCheck> = []
-        /// The assignment from which on an agent runs the checks of an application's present plan.
+        /// For each application, the first assignment version that has the checks of its current plan.
         var planAssignments: [ApplicationID: UInt64] = [:]
         var replication = ReplicationView()
         var arrivals = ReportArrivals()
-        /// When the first report of its present process came.
+        /// When the first report of its current process came.
         var processSince = Instant.boot
         var notRunSince: [SeenCheck: Instant] = [:]
         var downSince: [SeenCheck: Instant] = [:]
@@ -99,9 +99,9 @@ package struct AgentView: Hashable, Sendable {
     /// By then it has run each of its checks once.
     private static let longestStart = Duration.seconds(60)
 
-    /// Takes what it reports to a controller. Results of a plan that is over are left out: the checks may have been others.
+    /// Records a report. Results under a superseded plan are dropped, because its checks may have differed.
     ///
-    /// - Returns: whether a judgement may make something else of it than of the report before.
+    /// - Returns: whether it differs from the previous report in a way that may affect a verdict.
     @discardableResult
     package mutating func take(
         _ whole: AgentReport,
@@ -114,7 +114,7 @@ package struct AgentView: Hashable, Sendable {
             newer.checks.removeAll { told.planAssignments[$0.application, default: 0] > whole.assignmentVersion }
         }
         let (home, isObserver) = (region, pulse.isObserver)
-        // Who looks at others only now and then always has old results of them.
+        // A non-observer probes other regions rarely, so its results for them are always stale.
         let news = newer.news(since: report) { (isObserver || $0.subject == home) && isFresh($0) }
         let outside = newer.checks.filter { $0.subject != home }
         pulse.looksOutside = !outside.isEmpty && outside.allSatisfy(isFresh)
@@ -147,7 +147,7 @@ package struct AgentView: Hashable, Sendable {
         }
     }
 
-    /// Is the same as long as no judgement for the application can make something else of this agent.
+    /// Stays the same until a change to this agent may affect the application's verdicts.
     func significance(for application: ApplicationID) -> UInt64 {
         significances.isEmpty ? significance : significance + significances[application, default: 0]
     }
@@ -162,7 +162,7 @@ package struct AgentView: Hashable, Sendable {
 
     private mutating func noteTroubledChecks(of report: AgentReport, at now: Instant) {
         func moments(of troubled: (CheckReport) -> Bool, since older: [SeenCheck: Instant]) -> [SeenCheck: Instant] {
-            // Who looks at others only now and then tells an old result for long.
+            // A non-observer probes other regions rarely, and keeps reporting an old result for a long time.
             let telling = report.checks.filter { pulse.isObserver || $0.subject == region }
             let checks = telling.filter(troubled).map(SeenCheck.init)
             return Dictionary(checks.map { ($0, older[$0] ?? now) }, uniquingKeysWith: { first, _ in first })
@@ -178,8 +178,8 @@ package struct AgentView: Hashable, Sendable {
         told.planAssignments[application] != nil || report?.checks.contains { $0.application == application } == true
     }
 
-    /// With another plan, what was seen before proves nothing, and neither does what an agent reports that does not have the
-    /// plan's checks yet: they are in this assignment and in all later ones.
+    /// Discards results from before a new plan, and ignores further ones until the agent has the plan's checks, which
+    /// are in `assignment` and all later versions.
     package mutating func forgetChecks(of application: ApplicationID, before assignment: UInt64) {
         guard told.planAssignments[application] != assignment else { return }
         significances[application, default: 0] += 1
@@ -190,8 +190,8 @@ package struct AgentView: Hashable, Sendable {
         findChecks()
     }
 
-    /// - Returns: whether two hosts take turns under its name. On one host the older process has ended, and its last words may arrive late
-    ///   only once.
+    /// - Returns: whether two hosts alternate under this agent's name. On a single host the older process has exited,
+    ///   so its hello can arrive late only once.
     @discardableResult
     mutating func take(_ hello: AgentHello, at now: Instant) -> Bool {
         defer { (told.hello, greetedAt) = (hello, now) }
@@ -200,11 +200,11 @@ package struct AgentView: Hashable, Sendable {
         return told.olderReturnedAt.map { now - $0 < Self.longestTurn } ?? false
     }
 
-    /// Two hosts that throw each other out connect again within seconds.
+    /// Two hosts that disconnect each other reconnect within seconds.
     private static let longestTurn = Duration.seconds(60)
 
-    /// Until when it may be on its way back, if it cannot be given orders now: for as long as silence proves nothing. After that
-    /// it is gone, though the connection of a host that has lost its power lasts longer.
+    /// If it cannot take requests now, how long to wait for it: as long as its silence proves nothing. After that it
+    /// counts as gone, even though the connection of a host that lost power stays open longer.
     func awaitedUntil(_ patience: Duration, at now: Instant) -> Instant? {
         let goneAt = max(heardAt, greetedAt, deafUntil) + patience
         return isConnected && hello != nil && goneAt > now ? nil : goneAt
@@ -214,7 +214,7 @@ package struct AgentView: Hashable, Sendable {
         report?.leases.first { $0.application == application }
     }
 
-    /// Whether writes can pass its fence: it was open when last heard of, and the lease that it had then has not ended.
+    /// Whether writes can pass its fence: it was open in the last report, and the lease reported then has not expired.
     func isOpen(for application: ApplicationID, at now: Instant) -> Bool {
         guard let lease = lease(of: application), lease.fencedSince == nil, lease.pending == nil else { return false }
         return lease.remaining.map { now - heardAt < $0 } ?? true
@@ -222,7 +222,7 @@ package struct AgentView: Hashable, Sendable {
 
     package func isFenced(for application: ApplicationID) -> Bool { lease(of: application)?.isClosed == true }
 
-    /// Its timers run late: its reports about others may reflect its own trouble.
+    /// Its timers run late, so its reports about other regions may reflect its own overload.
     package var isStarved: Bool { report?.host.isStarved ?? false }
 
     func reports(on application: ApplicationID, subject: RegionID) -> [CheckReport] {
@@ -235,7 +235,7 @@ package struct AgentView: Hashable, Sendable {
         told.seenUp.contains(SeenCheck(check))
     }
 
-    /// When the unbroken bad run of a check began, on this controller's clock.
+    /// When a check's current streak of failures began, on this controller's clock.
     func badSince(_ check: CheckReport) -> Instant? { check.badFor.map { heardAt - $0 } }
 }
 
@@ -247,8 +247,8 @@ extension [AgentView] {
 }
 
 extension AgentReport {
-    /// The applications for which a judgement may make something else of this than of the older one; `nil` for all of them.
-    /// Figures and times may differ: when something began counts once only, at the look that finds it begun.
+    /// The applications whose verdicts may be affected by the changes since the older report; `nil` for all. Figures
+    /// and times are ignored: the start of a condition matters only in the review that first sees it.
     fileprivate func news(since older: AgentReport?, _ isFresh: (CheckReport) -> Bool) -> Set<ApplicationID>? {
         guard let older, assignmentVersion == older.assignmentVersion, checks.count == older.checks.count,
             leases.count == older.leases.count, host.isStarved == older.host.isStarved
@@ -281,6 +281,6 @@ extension CheckReport {
 extension HostReport {
     fileprivate var isStarved: Bool { loopLag > Self.tolerableLag }
 
-    /// More than this and time-outs of checks begin to lie.
+    /// Beyond this lag, check timeouts become unreliable.
     private static let tolerableLag = Duration.seconds(1)
 }

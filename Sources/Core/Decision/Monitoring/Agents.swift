@@ -4,7 +4,7 @@ import Runbook
 /// The agents that this controller knows, as it last heard them.
 struct KnownAgents: Sendable {
     private var views: SortedDictionary<AgentID, AgentView> = [:]
-    /// Where each region's agents stand among all, in order.
+    /// The indices of each region's agents in `values`, ascending.
     private var places: [RegionID: [Int]] = [:]
     private var observers = Observers()
     private var owners = HookOwners()
@@ -13,13 +13,13 @@ struct KnownAgents: Sendable {
     /// In the order of their names.
     var values: [AgentView] { views.values }
     subscript(agent: AgentID) -> AgentView? { views[agent] }
-    /// Those that fit. Looks go through thousands: the others are not copied.
+    /// The matching agents. Reviews scan thousands, so the others are not copied.
     func all(where fits: (AgentView) -> Bool) -> [AgentView] {
         let all = values
         return all.indices.filter { fits(all[$0]) }.map { all[$0] }
     }
 
-    /// Those of some regions, in the order of their names. What is done for each application must not go through the agents of others.
+    /// The agents of these regions, sorted by name. Per-application work must not scan the agents of other regions.
     func all(in regions: [RegionID]) -> [AgentView] {
         let (all, own) = (values, regions.unique.compactMap { places[$0] })
         guard own.count < places.count else { return all }
@@ -31,10 +31,10 @@ struct KnownAgents: Sendable {
         return places[region, default: []].filter { fits(all[$0]) }.map { all[$0] }
     }
 
-    /// Those that have said that clients can get around one of their fences, in any region.
+    /// The agents, in any region, that report that clients can bypass one of their fences.
     var allWithGaps: [AgentView] { withGaps.sorted().compactMap { views[$0] } }
 
-    /// The first by name outside of those regions that fits.
+    /// The first matching agent by name outside these regions.
     func first(outside regions: [RegionID], where fits: (AgentLiveness) -> Bool) -> AgentView? {
         let all = values
         let firsts = places.filter { !regions.contains($0.key) }.compactMap { $0.value.first { fits(all[$0].pulse) } }
@@ -62,7 +62,7 @@ struct KnownAgents: Sendable {
     /// Whether a connected agent of the region has the hook.
     func has(_ hook: HookName, in region: RegionID) -> Bool { owners.have(hook, in: region) }
 
-    /// What the journal says of them.
+    /// Applies the journal's enrolments and drains.
     mutating func note(_ enrolled: [AgentID: EnrolledAgent]) {
         views.changeAll { agent, view in
             let known = enrolled[agent]
@@ -71,7 +71,7 @@ struct KnownAgents: Sendable {
         }
     }
 
-    /// When time alone changes what is known of those that may not count as heard until `end`.
+    /// The next liveness changes of the agents that may stop counting as reporting before `end`.
     func dues(after silences: Set<Duration>, from now: Instant, until end: Instant) -> [Instant] {
         let (known, shortest, silences) = (values, silences.min() ?? .zero, Array(silences))
         return known.indices.compactMap { index in
@@ -94,10 +94,10 @@ struct KnownAgents: Sendable {
         }
     }
 
-    /// How often the agent has to look at other regions: every so many times.
+    /// The agent probes other regions once in this many intervals.
     func outsideTurns(of agent: AgentView) -> Int { agent.pulse.isObserver ? 1 : observers.turns(in: agent.region) }
 
-    /// The silence of all agents was this controller's own trouble.
+    /// Attributes the silence of all agents to this controller's own isolation.
     mutating func excuseSilence(at now: Instant) { views.changeAll { _, view in view.deafUntil = now } }
 
     @discardableResult
@@ -105,7 +105,7 @@ struct KnownAgents: Sendable {
         views.change(agent, change)
     }
 
-    /// Changes whether it is connected, or what it has.
+    /// Changes an agent's connection state or hello, and updates the indexes.
     fileprivate mutating func changeConnection(_ agent: AgentID, _ change: (inout AgentView) -> Void) {
         if let view = views[agent] { owners.remove(view) }
         views.change(agent, change)
@@ -119,7 +119,7 @@ struct KnownAgents: Sendable {
     }
 }
 
-/// How many connected agents of a region have each hook. With thousands of agents, a question must not go through all of them.
+/// How many connected agents of a region have each hook, so that a lookup need not scan thousands of agents.
 private struct HookOwners: Sendable {
     private struct Place: Hashable {
         var hook: HookName
@@ -140,7 +140,7 @@ private struct HookOwners: Sendable {
     }
 }
 
-// Their connections, their reports and the answers to them.
+// Agent connections, reports and acks.
 extension Monitoring {
     mutating func connect(_ agent: AgentID, of region: RegionID) {
         if agents[agent]?.region != region {
@@ -149,9 +149,9 @@ extension Monitoring {
         agents.changeConnection(agent) { $0.isConnected = true }
     }
 
-    /// Thousands may come at once: the transactions of other decisions must not wait behind one for each of them.
+    /// Enrols in batches: thousands may connect at once, and other transactions must not queue behind one for each.
     mutating func enrolNewcomers() {
-        // What else is decided has the transaction for itself.
+        // Other decisions get their transaction to themselves.
         guard context.outcome.records.isEmpty else { return }
         for agent in agents.all(where: \.isNewcomer).prefix(Self.mostEnrolledAtOnce) {
             record(.agent(.enrolled(agent: agent.id, region: agent.region)))
@@ -159,7 +159,7 @@ extension Monitoring {
         }
     }
 
-    /// So that what else is decided soon has its turn.
+    /// Small enough that other decisions are not delayed for long.
     private static var mostEnrolledAtOnce: Int { 50 }
 
     mutating func hear(_ message: AgentMessage, from agent: AgentID, of region: RegionID) -> [Finding] {
@@ -180,7 +180,7 @@ extension Monitoring {
         }
     }
 
-    /// A stop for an upgrade takes less; for more, the agent is drained.
+    /// An upgrade takes less time. For longer maintenance, drain the agent.
     private static var longestAbsence: Duration { .seconds(300) }
 
     private mutating func take(_ report: AgentReport, from agent: AgentID) -> [Finding] {
@@ -221,7 +221,7 @@ extension Monitoring {
 }
 
 extension AgentView {
-    /// Whether any report of this agent is news, because it was missing or away. To be asked before the report is taken.
+    /// Whether the agent was missing or away, so that any report from it is a change. Call before recording the report.
     fileprivate func isMissed(after silence: Duration, at now: Instant) -> Bool {
         !hasReported || awayUntil != nil || heardAt + silence <= now
     }
@@ -231,7 +231,7 @@ extension AgentView {
         report.checks.count == AgentReport.guaranteedChecks && (hello?.mostChecks ?? 0) > report.checks.count
     }
 
-    /// Whether it can keep the bound that the plan asks for.
+    /// Whether its fence closes within the timeout that the plan requires.
     func hasSoundFence(for plan: Plan) -> Bool {
         guard let fence = hello?.fences.first(where: { $0.application == plan.application }) else { return false }
         return fence.defect == nil && fence.bound <= plan.detection.lease.fenceTimeout
@@ -239,13 +239,13 @@ extension AgentView {
 }
 
 extension Monitoring {
-    /// Those of the plan's regions: no others run its checks and steps.
+    /// The agents in the plan's regions; no others run its checks and steps.
     func agents(of plan: Plan) -> [AgentView] { agents.all(in: plan.regions.map(\.id)) }
 
     /// Whether agents of the region are connected that are not enrolled yet.
     func hasNewcomers(in region: RegionID) -> Bool { !agents.all(in: region, where: \.isNewcomer).isEmpty }
 
-    /// An agent of which nothing has been heard, and whose results count from the present plans on.
+    /// An agent that has not reported yet, and whose results count from the current plans on.
     func newView(of agent: AgentID, in region: RegionID, waitingSince now: Instant) -> AgentView {
         var view = AgentView(id: agent, region: region, waitingSince: now)
         view.returnsBy = context.startedAt + AgentHello.longestReturn
@@ -261,7 +261,8 @@ extension Monitoring {
 }
 
 extension AgentReport {
-    /// A guardian that knows a later epoch may prevent grants; one that has no grant to spare, or whose fence has closed, may cause a page.
+    /// A lease holder that knows a later epoch may block grants; one without a spare grant, or whose fence has closed,
+    /// may trigger a page.
     fileprivate func claimsTheSame(as older: AgentReport?) -> Bool {
         guard let older, leases.count == older.leases.count else { return false }
         return zip(leases, older.leases).allSatisfy {
@@ -271,10 +272,10 @@ extension AgentReport {
 }
 
 extension Monitoring {
-    /// What the agents in a plan's regions have for its runbooks.
+    /// The capabilities that the agents in a plan's regions offer to its runbooks.
     func equipment(for plan: Plan) -> LintFacts {
         let own = facts(of: agents(of: plan), for: plan.application)
-        // That they have nothing is known as soon as any agent is.
+        // Once any agent has said hello, an empty result means that there are none, rather than unknown.
         return LintFacts(agents: own ?? (agents.values.contains { $0.hello != nil && !$0.isDrained } ? [] : nil))
     }
 
@@ -311,7 +312,7 @@ extension Monitoring {
         return facts
     }
 
-    /// Where all controllers stand; `nil` while one of them has never registered.
+    /// The region of each controller; `nil` while one of them has never registered.
     private var knownControllers: [ControllerID: RegionID]? {
         let members = snapshot.controllerSet.members
         let known = members.compactMap { id in snapshot.places[id].map { (id, $0.region) } }

@@ -36,7 +36,7 @@ extension Monitoring {
         return seen.first { $0 != .on } ?? seen.first
     }
 
-    /// A rejoin replaces the `ALTER SYSTEM` settings of an old primary, so its present ones may not show it any more.
+    /// A rejoin replaces the `ALTER SYSTEM` settings of an old primary, so its current ones may not show it any more.
     private func archivedLately(_ gauge: ReplicationView.Gauge, in region: RegionID) -> Bool {
         agents.all(in: [region]).contains { agent in
             agent.replication.writers[gauge].map {

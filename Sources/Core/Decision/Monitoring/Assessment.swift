@@ -1,16 +1,16 @@
 import Domain
 
-/// The result of the table of verdicts for a region at one moment, with the evidence (safety contract, 3.3).
+/// The verdict table's result for a region at one moment, with the evidence (safety contract, 3.3).
 package struct Assessment: Hashable, Sendable {
     package var verdict: Verdict
-    /// When the first bad result of the unbroken run came that leads to the verdict; `nil` for `healthy`.
+    /// The start of the failure streak that leads to the verdict; `nil` for `healthy`.
     package var since: Instant?
     /// The evidence of the region's own agents.
     var local: [LocalEvidence]
     /// How each vantage region votes.
     package var votes: [VantageRegion]
 
-    /// Why a region abstains: the check may have a mistake, and fail everywhere.
+    /// Why a region abstains: the check may be misconfigured and fail everywhere.
     static let unseen = "has not seen it up since the plan was applied"
 
     /// Whether so many other regions have seen it only down since the plan was applied that it will not count as failed.
@@ -22,28 +22,28 @@ package struct Assessment: Hashable, Sendable {
 
     /// The critical checks of the region that at least one of its agents sees down.
     package var failingChecks: [CheckID]
-    /// Something speaks for its health: a majority of its agents is heard, and where something fails that only their closed
-    /// fence excuses, another region sees it up.
+    /// There is positive evidence of health: a majority of its agents reports and, if a failure is excused only by
+    /// their closed fence, another region sees it up.
     package var isVouchedFor: Bool
-    /// All that is wrong is that its guardians are fenced, as for a moment whenever a proposal is over.
+    /// The only fault is that its lease holders are fenced, as they briefly are after every proposal.
     package var isOnlyFenced: Bool
-    /// It is not well, or it was not and is not up again by the rules of its checks.
+    /// It is unhealthy, or has not yet recovered by the thresholds of its checks.
     package var isTroubled: Bool
 
-    /// The cause of the trouble has ended, though perhaps not long enough ago for the verdict `healthy`.
+    /// The fault has cleared, though perhaps too recently for the verdict `healthy`.
     package var hasHealed: Bool { isVouchedFor && (verdict == .healthy || isOnlyFenced) }
 
-    /// One line each: which agents, which checks, since when, as of the last look.
+    /// One line each: which agents, which checks and since when, as of the last evaluation.
     package func evidence(at now: Instant) -> [String] {
         local.map { $0.text(at: now) } + votes.map(\.text)
     }
 
-    /// Those of them that speak against the region, and stay the same while time goes on.
+    /// The evidence against the region, in text that does not change over time.
     var faults: [String] { ownFaults + votes.filter { $0.vote == .down }.map(\.text) }
-    /// The same of its own agents.
+    /// The part of `faults` that comes from its own agents.
     var ownFaults: [String] { local.filter(\.isFault).map { $0.text(at: .boot) } }
 
-    /// Those that speak for it.
+    /// The evidence in the region's favour.
     var reassurances: [String] {
         local.filter(\.isAllHeard).map { $0.text(at: .boot) } + votes.filter { $0.vote == .up }.map(\.text)
     }
@@ -51,7 +51,7 @@ package struct Assessment: Hashable, Sendable {
     /// Every expected agent of the region is heard: its hosts are up.
     var isFullyHeard: Bool { local.contains(where: \.isAllHeard) }
 
-    /// A region whose pages answer with errors has failed too, and people look for dead hosts.
+    /// HTTP errors also make a region `failed`, which would send operators looking for dead hosts.
     func hints(by plan: Plan) -> [String] {
         guard verdict == .failed, isFullyHeard, !failingChecks.isEmpty,
             failingChecks.allSatisfy({ plan.check($0)?.uses.kind == .http })
@@ -74,7 +74,7 @@ package struct Assessment: Hashable, Sendable {
     }
 }
 
-/// One thing that a region's own agents say about it, or by their silence.
+/// One piece of evidence from a region's own agents, or from their silence.
 enum LocalEvidence: Hashable, Sendable {
     case noAgents
     case allDrained(Int)
@@ -103,21 +103,22 @@ enum LocalEvidence: Hashable, Sendable {
     }
 }
 
-/// The input of a judgement: the plan's settings and the place of the application.
+/// The input of a judgement: the plan's settings and the region's role for the application.
 package struct JudgedRegion: Hashable, Sendable {
     package var region: RegionID
     package var plan: Plan
-    /// Whether the application is active there: only then is a fenced guardian trouble, and only then do failures of checks
-    /// behind a closed fence not count.
+    /// Whether the application is active there. Only then is a fenced lease holder a fault, and only then are check
+    /// failures behind a closed fence ignored.
     package var isActive: Bool
-    /// A proposal is open, so that fenced guardians are as they should be.
+    /// A proposal is open, so lease holders are expected to be fenced.
     package var hasOpenProposal: Bool
-    /// Whether it is being left as degraded. What fails behind its fence failed before that closed for the move, so it counts; and others
-    /// saw the region up all the time, so their votes prove no recovery.
+    /// Whether the application is moving away because the region is degraded. Checks behind its fence were failing
+    /// before it closed for the move, so they count; and other regions saw it up throughout, so their votes prove no
+    /// recovery.
     var isLeftAsDegraded = false
-    /// The checks that a move makes fail there now.
+    /// The checks that are currently expected to fail there because of a move.
     var allowance = MoveAllowance.none
-    /// Where the judging controller stands.
+    /// The region of the judging controller.
     package var controllerRegion: RegionID
 
     package init(

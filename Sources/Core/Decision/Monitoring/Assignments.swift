@@ -5,16 +5,16 @@ import Runbook
 struct Assignments: Sendable {
     fileprivate struct Part {
         var check: AssignedCheck
-        /// What shows that an agent has what the check looks at, where not every agent has it.
+        /// The hook that identifies the agents that have the checked resource, if not all do.
         var hook: HookName?
     }
 
     private var version: UInt64?
     private var parts: [RegionID: [Part]] = [:]
-    /// The shortest that any plan asks for.
+    /// The shortest interval of any plan.
     private(set) var reportEvery = Detection().reportEvery
 
-    /// Another state of the plans may have the same version: that of a plan whose commit failed.
+    /// Clears the cache: the same version may be reused after a plan's commit has failed.
     mutating func forget() { version = nil }
 
     fileprivate mutating func follow(_ cluster: ClusterState) {
@@ -36,7 +36,7 @@ struct Assignments: Sendable {
 extension Monitoring {
     var assignmentVersion: UInt64 { cluster.assignmentVersion(at: cluster.plansPosition) }
 
-    /// An agent that is silent for longer looks at no other region for others.
+    /// An observer that is silent for longer is replaced.
     var observerPatience: Duration { Observers.patience(reportEvery: assignments.reportEvery) }
 
     /// How often agents are to report.
@@ -79,8 +79,8 @@ extension Monitoring {
         )
     }
 
-    /// Whether a check looks at something that this agent does not have but another one of its region has. If no agent has it, it concerns
-    /// them all: people must learn that it is not checked.
+    /// Whether the check targets a resource that this agent lacks but another one in its region has. If no agent has
+    /// it, all get the check, so that operators learn that it cannot run.
     func isForOthers(_ check: CheckDefinition, of application: ApplicationID, than agent: AgentView) -> Bool {
         check.uses.kind?.ownersHook(check.with).map { isForOthers($0, of: application, than: agent) } ?? false
     }
@@ -99,7 +99,7 @@ extension Plan {
         guard self.region(region) != nil else { return [] }
         return regions.flatMap { subject -> [AssignedCheck] in
             let isOwn = subject.id == region
-            // The application is not in a witness, which so has nothing of its own to look at.
+            // The application does not run in a witness region, so there are no local checks.
             guard !isOwn || subject.role != .witness else { return [] }
             return checks.filter { $0.from.contains(isOwn ? .local : .vantage) }
                 .compactMap { $0.assigned(about: subject, of: application, version: version) }

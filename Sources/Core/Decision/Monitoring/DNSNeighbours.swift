@@ -1,13 +1,13 @@
 import Domain
 
-// Records at managed names that the plan does not have. Whoever uses them is led to the region that a failover has left. They do not stop
-// one: it is better for most customers than none.
+// Records at managed names that are not in the plan. After a failover they still send clients to the old region. They
+// do not block a failover: serving most customers is better than serving none.
 extension Monitoring {
     mutating func noteNeighbours(_ neighbours: [DNSNeighbour], of task: DNSTask) -> [Finding] {
         guard let state = cluster.applications[task.application],
             state.plan.dnsGroup(task.group.id) == task.group
         else { return [] }
-        // Another group may have them.
+        // Another group may manage them.
         let staying = neighbours.filter { !state.plan.moves($0) }
         needs.note(staying, of: .dns(task.application, task.group.id), at: now.instant)
         return [.recordsStay(staying, of: task)]
@@ -65,7 +65,7 @@ extension DNSGroup {
                 var record = records.first(where: { $0.isAt(neighbour.name) })
             else { return nil }
             record.type = type
-            // Only people know the addresses elsewhere. What stands there until then is refused by lint.
+            // Only operators know the addresses in other regions. Lint rejects the placeholder until it is replaced.
             for region in record.values.keys {
                 record.values[region] = region == home ? neighbour.values : ["ADDRESS-IN-\(region)"]
             }

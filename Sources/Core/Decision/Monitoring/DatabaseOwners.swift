@@ -23,7 +23,8 @@ extension Monitoring {
         return !agent.guarded.contains(plan.application) && isNamed(database.name, byAnyOf: agent.guarded)
     }
 
-    /// The agent's file decides, where it names the application. Otherwise the plans do, and last the agent's only fence.
+    /// The agent's configuration decides if it names the application; otherwise the plans, and last the agent's only
+    /// fence.
     private func isOwner(_ application: ApplicationID, of database: DatabaseDescription, on agent: AgentView) -> Bool {
         if let owner = database.application { return owner == application }
         let (name, guarded, plan) = (database.name, agent.guarded, cluster.applications[application]?.plan)

@@ -1,6 +1,7 @@
 import Domain
 
-// Any controller may lead in the next failover, so each tries regularly what it would need, and publishes failures beside its verdicts.
+// Any controller may lead the next failover, so each regularly probes the services that it would need, and publishes
+// failures with its verdicts.
 extension Monitoring {
     mutating func tryWhatFailoversNeed() {
         for need in needs.takeDue(in: cluster, at: now.instant) {
@@ -73,7 +74,7 @@ extension DNSClockReading {
     private static var tolerableSkew: Duration { .seconds(60) }
 }
 
-/// The services that a failover may need of this controller, leader or not, and the results of trying them.
+/// The external services that this controller, leader or not, may need for a failover, and their probe results.
 struct DependencyProbes: Sendable {
     enum Need: Hashable, Comparable, Sendable {
         case dns(ApplicationID, DNSGroupID)
@@ -85,7 +86,7 @@ struct DependencyProbes: Sendable {
     enum Finding: Hashable, Sendable {
         case works
         case fails(String)
-        /// There was no answer: one that is lost means nothing.
+        /// No response. A single lost response proves nothing.
         case silent(String)
     }
 
@@ -99,7 +100,7 @@ struct DependencyProbes: Sendable {
     }
 
     private var trials: SortedDictionary<Need, Trial> = [:]
-    /// The journal's position at the last plan, when everything was last begun again.
+    /// The journal position of the last plan, at which all probes were restarted.
     private var plansPosition: JournalPosition?
 
     /// Often enough to find a lost key days before it matters. Failures are retried sooner, so that a fix shows quickly.
@@ -108,7 +109,7 @@ struct DependencyProbes: Sendable {
     /// A name server that was restarted is back by then.
     private static let patience = Duration.seconds(60)
 
-    /// All that was found wanting; `nil` until everything was tried.
+    /// All failures found; `nil` until every dependency has been probed.
     var shortfalls: [Shortfall]? {
         guard plansPosition != nil, trials.values.allSatisfy(\.isDecided) else { return nil }
         return trials.values.compactMap(\.shortfall)
@@ -116,7 +117,7 @@ struct DependencyProbes: Sendable {
 
     var dues: [Instant] { trials.values.map(\.due) }
 
-    /// Takes what is to be tried now: all at the start and after a new plan, then each by its own time.
+    /// Returns the probes that are due: all at startup and after a new plan, then each on its own schedule.
     mutating func takeDue(in cluster: ClusterState, at now: Instant) -> [Need] {
         if plansPosition != cluster.plansPosition { begin(with: cluster) }
         let due = zip(trials.keys, trials.values).filter { $0.1.due <= now }.map(\.0)
@@ -140,12 +141,12 @@ struct DependencyProbes: Sendable {
         }
     }
 
-    /// Has something tried earlier, because it is known to change.
+    /// Brings a probe forward, because its result is known to change then.
     mutating func hasten(_ need: Need, to instant: Instant) {
         trials.change(need) { $0.due = min($0.due, instant) }
     }
 
-    /// What was last seen beside the records of a group.
+    /// The other records last seen at a group's names.
     func neighbours(of group: DNSGroupID, _ application: ApplicationID) -> [DNSNeighbour] {
         trials[.dns(application, group)]?.neighbours ?? []
     }
@@ -196,6 +197,6 @@ package enum DNSClockReading: Hashable, Sendable {
     case ahead(Duration)
     /// The server does not accept the key at all.
     case refused(String)
-    /// It could not be asked.
+    /// The server did not respond.
     case unseen
 }

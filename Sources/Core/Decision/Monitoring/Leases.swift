@@ -3,15 +3,15 @@ import Domain
 /// What this controller has granted and promised.
 struct Leases: Sendable {
     fileprivate(set) var keepers: SortedDictionary<ApplicationID, LeaseGrantor> = [:]
-    /// The state of the last grants that were left to guardians, by earlier processes and by this one.
+    /// The state of the hand-over grants of this process and its predecessors.
     fileprivate(set) var handOver: HandOverState
     /// When it last reported to the store that its grants under the outgoing controller set have ended.
     fileprivate var oldGrantsEndAnnouncedAt: Instant?
-    /// Since when a majority of the controllers can know of each agent that people have drained, and grant it no lease.
+    /// For each drained agent, since when a majority of the controllers can know of the drain and refuse it leases.
     fileprivate(set) var drainedSince: [AgentID: Instant] = [:]
-    /// Since when each controller has had no grant alive, as far as this one knows.
+    /// Since when each controller has had no valid grant, as far as this one knows.
     fileprivate var grantsEnded: [ApplicationID: [ControllerID: Instant]] = [:]
-    /// When the last grants of other controllers expire, and from when on the store may be asked again to forget them.
+    /// When other controllers' hand-over grants expire, and when their deletion may next be requested.
     fileprivate var expiry = LastGrantExpiry()
     fileprivate var forgetAgainAt = Instant.boot
 
@@ -24,7 +24,7 @@ struct Leases: Sendable {
     }
 }
 
-// The board, the keepers, and what this controller agrees to.
+// Feeds snapshots to the grantors, and decides which proposals this controller agrees to.
 extension Monitoring {
     mutating func learn(_ snapshot: CoordinationSnapshot) {
         // A controller that comes back learns of the drains only now.
@@ -59,7 +59,7 @@ extension Monitoring {
         if let plan = cluster.applications[application]?.plan { refreshGuarding(by: plan) }
     }
 
-    /// A new plan: other lease terms perhaps, and what was seen under the old one proves nothing.
+    /// A new plan may change the lease terms, and invalidates the evidence gathered under the old one.
     mutating func takeUp(_ plan: Plan) {
         refreshGuarding(by: plan)
         refreshHold(of: plan.application)
@@ -69,7 +69,7 @@ extension Monitoring {
         verdicts.loseSight(of: plan.application, at: now.instant)
     }
 
-    /// Every keeper grants nothing up to the held epoch.
+    /// No grantor grants anything up to the held epoch.
     private mutating func refreshHold(of application: ApplicationID) {
         inform(keeperOf: application, .holdChanged(cluster.applications[application]?.heldEpoch ?? 0))
     }
@@ -95,7 +95,7 @@ extension Monitoring {
         carryOut(effects, of: application)
     }
 
-    /// The answer of the application's keeper to a guardian; `nil` for an agent that guards nothing of it.
+    /// The answer of the application's grantor to a lease holder; `nil` for an agent that guards nothing of it.
     mutating func answer(
         _ report: AgentReport,
         of agent: AgentView,
@@ -118,7 +118,7 @@ extension Monitoring {
         {
             answer.awaitedPromotions = cluster.awaitedPromotions(of: state, under: answer.assignment)
         }
-        // The others still count on no such grant: the next look corrects that.
+        // Other controllers still assume that no such grant exists; the next review publishes the correction.
         if answer.grant != nil, verdicts.published?.withoutGrant?.contains(application) ?? false {
             lookAgain()
         }
@@ -126,7 +126,7 @@ extension Monitoring {
         return answer
     }
 
-    /// An order to be woken needs no timer: it only brings the next look forward.
+    /// A `wake` effect needs no timer: it only brings the next review forward.
     private mutating func carryOut(_ effects: [LeaseGrantor.Effect], of application: ApplicationID) {
         for effect in effects {
             switch effect {
@@ -136,8 +136,8 @@ extension Monitoring {
         }
     }
 
-    /// Drops the outgoing set when a majority of it has recorded that its old grants have ended. The board may be older than the
-    /// journal; a change that is journalled is not repeated.
+    /// Drops the outgoing set when a majority of it has recorded that its old grants have ended. The snapshot may be
+    /// older than the journal; a change that is journalled is not repeated.
     mutating func completeSetChange() {
         guard let outgoing = snapshot.controllerSet.outgoing,
             context.journalledSetVersion <= snapshot.controllerSet.version,
@@ -151,7 +151,8 @@ extension Monitoring {
         record(.controllers(.setChanged(set, by: nil, reason: reason)))
     }
 
-    /// Says to the store, again until the board shows it, that nothing is alive that was granted under the outgoing set alone.
+    /// Records in the store that all grants under the outgoing set alone have expired, retrying until the snapshot
+    /// shows it.
     mutating func announceEndOfOldGrants() {
         let set = snapshot.controllerSet
         guard let outgoing = set.outgoing, outgoing.contains(settings.id),
@@ -163,10 +164,11 @@ extension Monitoring {
         emitNow(.recordOldGrantsEnded(before: set.version))
     }
 
-    /// Long enough for the store to answer and the board to show it.
+    /// Long enough for the store to answer and the snapshot to show it.
     private static var announcementPause: Duration { .seconds(1) }
 
-    /// Says to every keeper whether this controller wants the epoch to end, by its own evidence or on a person's word.
+    /// Tells every grantor whether this controller agrees to end the epoch, on its own evidence or at an operator's
+    /// request.
     mutating func agreeOrNot() {
         for application in leases.keepers.keys {
             guard let proposal = snapshot.applications[application]?.openProposal else { continue }
@@ -202,10 +204,10 @@ extension Monitoring {
     }
 }
 
-// A planned stop, and what the next process does with the grants that were left
-// (safety contract, 3.1 "Availability of leases").
+// Graceful shutdown, and how the next process handles the hand-over grants (safety contract, 3.1 "Availability of
+// leases").
 extension Monitoring {
-    /// From now on this process grants nothing but its last grants, and those when they are stored.
+    /// From now on this process issues only its hand-over grants, and only once they are stored.
     mutating func beginToStop() {
         var entries = leftOfOthers
         let connected = Set(agents.values.compactMap(\.connectedProcess))
@@ -217,7 +219,7 @@ extension Monitoring {
         emitNow(.leave(HandOver(entries)))
     }
 
-    /// Last grants of earlier processes for applications that have no keeper yet.
+    /// Hand-over grants of earlier processes for applications that have no grantor yet.
     private var leftOfOthers: [HandOver.Entry] {
         guard case .inherited(let left, _) = leases.handOver else { return [] }
         return left.entries.filter { leases.keepers[$0.application] == nil }
@@ -247,7 +249,7 @@ extension Monitoring {
         leases.handOver = .given(guardians, at: now.instant)
     }
 
-    /// Removes the last grants from the store when all of them have expired; repeated until the store confirms it.
+    /// Removes the hand-over grants from the store when all of them have expired; repeated until the store confirms it.
     mutating func forgetWhatWasLeft() {
         guard case .inherited(let left, let askedAt) = leases.handOver,
             askedAt.map({ now.instant >= $0 + Self.reaskPause }) ?? true,
@@ -258,10 +260,11 @@ extension Monitoring {
         emitNow(.forget(left, of: settings.id))
     }
 
-    /// The leader does the same for controllers that are offline: at their start they could not tell how long they were.
+    /// The leader does the same for offline controllers, which at startup could not tell how long they were down.
     mutating func forgetExpiredLastGrants() {
         guard isLeader, now.instant >= leases.forgetAgainAt else { return }
-        // One that is online waits as it has learned at its start, and proposals allow for that by the board.
+        // An online controller waits for the time that it learned at startup, and proposals allow for that from the
+        // snapshot.
         for (controller, handOver) in leases.expiry.expired(at: now.instant) where !context.isThere(controller) {
             leases.forgetAgainAt = now.instant + Self.reaskPause
             emitNow(.forget(handOver, of: controller))
@@ -275,8 +278,8 @@ extension Monitoring {
     /// Long enough for the store to answer.
     private static var reaskPause: Duration { .seconds(5) }
 
-    /// Whether this process may end, as far as its guardians are concerned: each has sent a report since it was given its last
-    /// grant, so that its connection was alive, or is not connected.
+    /// Whether this process may exit: each lease holder is disconnected, or has reported since it was sent its
+    /// hand-over grant, which shows that its connection was alive.
     var isHandedOver: Bool {
         guard case .given(let guardians, let at) = leases.handOver else { return false }
         return guardians.allSatisfy { guardian in
@@ -285,7 +288,7 @@ extension Monitoring {
         }
     }
 
-    /// The guardians that would lose their lease at the end of this process, if it left no last grants: one line each.
+    /// The lease holders that would lose their lease if this process exited without hand-over grants, one line each.
     var needed: [String] {
         guard snapshot.controllerSet.everyone != [settings.id] else { return [] }
         return holders.compactMap { agent, lease in
@@ -318,10 +321,10 @@ extension Monitoring {
             .map { "\($0.id) has not reported yet" }
     }
 
-    /// An agent that lives connects again within its longest pause.
+    /// A live agent reconnects within its maximum backoff.
     private static var longestArrival: Duration { .seconds(10) }
 
-    /// The connected guardians of the active regions that may write, with their leases.
+    /// The connected lease holders of the active regions that may write, with their leases.
     private var holders: [(AgentView, LeaseReport)] {
         agents.values.filter(\.isConnected).flatMap { agent in
             (agent.report?.leases ?? []).compactMap { lease in
@@ -334,30 +337,33 @@ extension Monitoring {
     }
 }
 
-/// How far a controller process is with the last grants that controllers leave to guardians at a planned stop.
+/// The state of a controller process's hand-over grants, the extended grants issued at graceful shutdown.
 enum HandOverState: Hashable, Sendable {
     /// Nothing is stored. Goes to `stopping`.
     case nothing
-    /// Processes before have left this, and it is not known to have ended, or the store has not forgotten it yet: when it was
-    /// last asked to. Goes to `nothing` or `stopping`.
+    /// Earlier processes left these grants, and they may be valid or are not yet deleted from the store. `askedAt` is
+    /// the last deletion request. Goes to `nothing` or `stopping`.
     case inherited(HandOver, askedAt: Instant?)
-    /// This process grants no more; its last grants are on their way to the store. Goes to `given`.
+    /// This process grants no more; its hand-over grants are on their way to the store. Goes to `given`.
     case stopping
-    /// Its last grants were given to these guardians at that time. The set is empty if they could not be stored.
+    /// Its hand-over grants were given to these lease holders at that time. The set is empty if they could not be
+    /// stored.
     case given(Set<AgentID>, at: Instant)
 }
 
-// When an application's writes have ended: they need leases, those need grants of a majority, and each controller publishes which
-// applications have no valid grant of its own. If log positions are known, the possible loss stops growing then.
+// When an application's writes ended. Writes need leases, leases need grants from a majority, and each controller
+// publishes the applications for which it has no valid grant. If WAL positions are known, the possible loss stops
+// growing then.
 extension Monitoring {
-    /// The applications for which no guardian can write by leave of this controller.
+    /// The applications for which no lease holder can write under a grant of this controller.
     func applicationsWithoutGrant(at now: Instant) -> [ApplicationID] {
         leases.keepers.compactMap { application, keeper in
             keeper.grantsEnd.map { $0 <= now } ?? false ? application : nil
         }
     }
 
-    /// Whether nothing is alive that this controller, or a process of it before, granted under an earlier controller set.
+    /// Whether all grants under earlier controller sets have expired, including those of this controller's earlier
+    /// processes.
     fileprivate func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
         if isPlanted(.oldGrantsEndAtOnce) { return true }
         let start = context.startedAt + context.registration.longestTerms.longestHold
@@ -371,9 +377,10 @@ extension Monitoring {
 }
 
 extension ControllerSetDescription {
-    /// When writes ended, if these controllers have had no grant alive since then; `nil` while the others may still grant a lease.
+    /// When writes ended, given since when these controllers have had no valid grant; `nil` while the others may still
+    /// grant a lease.
     func writesEnded(after grantsEnded: [ControllerID: Instant]) -> Instant? {
-        // While the set changes, a guardian may still count by the old set alone (safety contract, 3.1 rule 7).
+        // While the set changes, a lease holder may still count by the old set alone (safety contract, 3.1 rule 7).
         guard outgoing == nil else { return nil }
         let ended = grantsEnded.values.sorted()
         let enough = members.count - majority + 1

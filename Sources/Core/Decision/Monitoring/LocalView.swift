@@ -4,19 +4,19 @@ import Domain
 struct LocalView: Hashable, Sendable {
     /// When the last expected agent fell silent; `nil` while any is heard.
     var silentSince: Instant?
-    /// Until then one that has not reported yet may only be on its way.
+    /// Until then, an agent that has not reported yet may still be connecting.
     var returnsBy: Instant
     /// When a majority of the expected agents was missing or saw a critical check down.
     var criticalSince: Instant?
     /// A majority of the expected agents is missing or has a critical check that went down and is not up again,
     /// regardless of its latest result.
     var isTroubled: Bool
-    /// A guardian is seen fenced without a proposal, or all of them are silent and their leases end.
+    /// A lease holder is fenced without a proposal, or all of them are silent so that their leases expire.
     var fencedSeen: Bool
     /// A majority of the expected agents is heard.
     var hasReported: Bool
-    /// A majority of the expected agents is heard and knows of nothing that fails, not even behind a closed fence; or so few are
-    /// missing for certain that the region is no worse for it.
+    /// A majority of the expected agents reports no failure, not even behind a closed fence; or the rest are definitely
+    /// missing, but too few to affect the verdict.
     var isVouchedFor: Bool
     var expected: Int
     var missing: [AgentID]
@@ -26,14 +26,14 @@ struct LocalView: Hashable, Sendable {
     init(of subject: JudgedRegion, agents: [AgentView], at now: Instant) {
         let detection = subject.plan.detection
         let silence = detection.silenceAfter
-        // By their positions, since there may be thousands.
+        // Indices rather than copies, since there may be thousands.
         let own = agents.expected(in: subject.region, at: now)
         let missing = own.filter { agents[$0].pulse.isMissing(after: silence, at: now) }
         let heard = own.filter { agents[$0].pulse.isHeard(within: silence, at: now) }
         let troubled = heard.filter { agents[$0].isTroubled }.map { agents[$0] }
         let down = troubled.compactMap { CriticalAgent(of: subject, $0) }
         let missingSince = missing.map { agents[$0].pulse.missingSince(every: detection.reportEvery) }
-        // The first report that did not come is the first bad result of a silent agent.
+        // A silent agent's first missed report counts as its first failure.
         let bad = (missingSince + down.map(\.since)).sorted()
         let majority = own.count / 2 + 1
         expected = own.count
@@ -58,7 +58,8 @@ struct LocalView: Hashable, Sendable {
             : [.reporting(own.count - unheard.count, of: own.count)] + unheard + down.flatMap(\.evidence)
     }
 
-    /// Whether a guardian that is heard is fenced, or all guardians are missing. If no agent is heard at all, that is the trouble.
+    /// Whether a reporting lease holder is fenced, or all holders are missing. If no agent reports at all, the silence
+    /// is the fault.
     private static func isFencedSeen(
         _ application: ApplicationID,
         _ own: [Int],
@@ -81,10 +82,10 @@ private struct CriticalAgent {
     var checks: [CheckID]
     var evidence: [LocalEvidence]
 
-    /// In the active region, failures caused by a fenced guardian do not count. A standby is always fenced; there a failing check
-    /// counts, since a target has to be proven ready.
+    /// In the active region, failures caused by a fenced lease holder do not count. A standby is always fenced; there a
+    /// failing check counts, since a target has to be proven ready.
     init?(of subject: JudgedRegion, _ agent: AgentView) {
-        // One that has passed again is on its way up: it is no reason for a repair.
+        // A check that has passed again is recovering, and is no reason for a repair.
         let down = agent.criticalDown(in: subject).filter { $0.badFor != nil }
         guard let first = down.compactMap({ agent.badSince($0) }).min() else { return nil }
         since = first
@@ -104,7 +105,7 @@ extension AgentView {
 
     fileprivate func hasTrouble(in subject: JudgedRegion) -> Bool { !criticalDown(in: subject).isEmpty }
 
-    /// Failures here do not count, because the guardian is fenced or a move causes them: they speak neither against the region nor for it.
+    /// Its failures are excused by a closed fence or a move: they count neither for nor against the region.
     fileprivate func isExcused(in subject: JudgedRegion) -> Bool {
         !hasTrouble(in: subject) && !allCriticalDown(in: subject).isEmpty
     }

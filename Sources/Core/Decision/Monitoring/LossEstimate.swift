@@ -2,11 +2,12 @@ import Domain
 import OperatorAPI
 
 extension LossEstimate {
-    /// The worst value that the agents of a standby's region report; `nil` if any value is unknown that the plan measures or that they
-    /// have reported before.
+    /// The worst value that the agents of a standby's region report; `nil` if any value is unknown that the plan
+    /// measures or that they have reported before.
     ///
-    /// Facts about the source's log take precedence over those of a standby: a standby knows only what its source has sent, and a
-    /// full link sends late. A frozen gauge cannot hide a growing lag, because the age of its sample is added (failure F8).
+    /// The source's WAL positions take precedence over a standby's own figures: a standby knows only what its source
+    /// has sent, and a saturated link sends late. A frozen gauge cannot hide a growing lag, because the age of its
+    /// sample is added (failure F8).
     init?(
         of application: ApplicationID,
         by gauges: [CheckID],
@@ -58,26 +59,26 @@ extension LossEstimate {
     }
 }
 
-/// The most writes of its source that a standby can lack.
+/// An upper bound on the writes that a standby lacks.
 private struct Shortfall {
-    /// From the last moment up to which it has all, to the source's last write.
+    /// From the last time at which the standby was complete, to the source's last write.
     var missing: Duration
     var gapBytes: Double?
     var sampleAge: Duration
     var origin: LossEstimate.Origin?
     var transactions: Int?
 
-    /// By the known end of its source's log, or else by its own figures; `nil` if neither is known, if it
-    /// has less than everything that is known of its source, or if it follows a server that was replaced.
+    /// Uses the known end of the source's WAL, or else the standby's own figures; `nil` if neither is known, if the
+    /// standby is behind every known sample of its source, or if it follows a server that was replaced.
     ///
     /// - Parameters:
     ///   - standby: the report of the standby's agent.
     ///   - gauge: the database and its check.
     ///   - sources: the reports of the agents in the source's region.
     ///   - mayWriteFor: how long the source may write from now on.
-    ///   - writesEnded: the latest possible time of its last write, if certain. It counts only if log positions are known: the
-    ///     standby's own figures do not tell when it was still complete.
-    ///   - now: the present time.
+    ///   - writesEnded: the latest possible time of its last write, if certain. It counts only if WAL positions are
+    ///     known: the standby's own figures do not tell when it was still complete.
+    ///   - now: the current time.
     init?(
         of standby: ReplicationView,
         by gauge: ReplicationView.Gauge,
@@ -89,19 +90,21 @@ private struct Shortfall {
         if let own = standby.received[gauge]?.timeline, sources.haveLeft(own, gauge) { return nil }
         if let received = standby.received[gauge], let source = received.source(among: sources, gauge),
             let newest = source.newest,
-            // A look from before the source's first one may lack what was written in between, and is no less true for that.
+            // A standby sample from before the source's first one may lack what was written in between, yet is still
+            // valid.
             source.complete(with: received.position) != nil
                 || sources.wereHeard(by: received.takenAt, gauge, on: source.timeline)
         {
             guard let complete = source.complete(with: received.position) else { return nil }
-            // Where it was seen to take writes after that, they need no lease.
+            // If the source was seen taking writes after that, its writes do not depend on a lease.
             let lastWrite = writesEnded.flatMap { $0 < newest.at ? nil : $0 } ?? now + mayWriteFor
             missing = max(lastWrite - min(complete, received.takenAt), .zero)
             gapBytes = Double(received.position.gap(to: newest.end))
             sampleAge = now - newest.at
-            // A source that is cut off writes on unseen: a count of the smaller part of the loss would play it down.
+            // A partitioned source keeps writing unobserved: counting only the smaller, observed part would understate
+            // the loss.
             guard lastWrite - newest.at <= newest.at - complete else { return }
-            // Each agent that looks at the source makes tests of its own, which no customer misses.
+            // Each agent that probes the source makes its own test writes, which are not customer data.
             let looks = sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == source.timeline }
             let tests = looks.reduce(0) { $0 + ($1.counts(after: received.position)?.testWrites ?? 0) }
             transactions = source.counts(after: received.position).map { max($0.all - tests, 0) }
@@ -117,13 +120,13 @@ private struct Shortfall {
 }
 
 extension [ReplicationView] {
-    /// Whether every agent that knows the log of that timeline had told of it by then.
+    /// Whether every agent with WAL samples of that timeline had reported one by then.
     fileprivate func wereHeard(by moment: Instant, _ gauge: ReplicationView.Gauge, on timeline: Int?) -> Bool {
         allSatisfy { $0.sources[gauge]?.timeline != timeline || $0.sourcesSince[gauge] ?? .boot <= moment }
     }
 
-    /// Whether a server that takes or took writes is no longer on that timeline, or was fenced there before it was seen to take writes:
-    /// another server continues.
+    /// Whether another server has taken over: a current or former primary is on a later timeline, or was fenced on this
+    /// one before it was seen taking writes.
     fileprivate func haveLeft(_ timeline: Int, _ gauge: ReplicationView.Gauge) -> Bool {
         let latest = compactMap { $0.sources[gauge]?.timeline }.max() ?? 0
         guard latest < timeline else { return latest > timeline }
@@ -132,7 +135,7 @@ extension [ReplicationView] {
 }
 
 extension ReceivedLog {
-    /// The facts about the log that it copies.
+    /// The samples of the WAL that the standby replicates.
     fileprivate func source(among sources: [ReplicationView], _ gauge: ReplicationView.Gauge) -> SourceSamples? {
         guard let timeline else { return nil }
         return sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == timeline }
@@ -140,7 +143,7 @@ extension ReceivedLog {
     }
 }
 
-// What the loss of a region would cost, and what a region that was replaced has of its own.
+// The data loss of a region failure, and the diverged transactions of a replaced region.
 extension Monitoring {
     /// The data loss of a failover to each possible target.
     func losses(of state: ApplicationState, at now: Instant) -> [ObjectivesView.Target] {
@@ -185,7 +188,7 @@ extension Monitoring {
             let database = check.with["database"]?.scalarText
             let others = Dictionary(grouping: primaries) { $0.0.region }.filter { $0.key != state.assignment.region }
             return others.sorted { $0.key < $1.key }.compactMap { _, seen in
-                // Several agents may look at one server; people are sent to the host that can repair it.
+                // Several agents may probe one server; operators are pointed to the host that can repair it.
                 func can(_ action: DatabaseAction, _ agent: AgentView) -> Bool {
                     database.map { agent.hello?.hooks.contains(action, for: $0) == true } ?? false
                 }
@@ -215,7 +218,7 @@ extension Monitoring {
 }
 
 extension DivergenceView {
-    /// `nil` where nothing shows that they have parted.
+    /// `nil` if nothing shows that the histories have diverged.
     fileprivate init?(
         of log: PrimaryLog,
         beside active: PrimaryLog,
@@ -227,7 +230,7 @@ extension DivergenceView {
         // Every promotion begins a later timeline than the first.
         guard let timeline = log.timeline, let activeTimeline = active.timeline, max(timeline, activeTimeline) > 1
         else { return nil }
-        // Where others came in between, the histories parted earlier than at the last fork.
+        // With other timelines in between, the histories diverged before the last fork.
         let fork: LogPosition? =
             switch activeTimeline - timeline {
             case 1: active.fork

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// What is known: agents, verdicts, grants, votes and the quorum. Every controller watches, whether it leads or not.
+/// The layer that tracks agents, verdicts, grants, votes and the quorum. It runs on every controller, leader or not.
 struct Monitoring: Layer {
     enum Event {
         case boardChanged(CoordinationSnapshot)
@@ -27,20 +27,20 @@ struct Monitoring: Layer {
         case rotaRead(ApplicationID, Rota, Turn?, failure: DeliveryFailure?)
         /// With the acknowledgements that are published beside the verdicts.
         case ticked(publishing: [LinkAcknowledgement])
-        /// A tick of which nothing can come. While this controller hears too little, it excuses the silence of its agents.
+        /// A tick whose review is skipped. While this controller is isolated, it excuses the silence of its agents.
         case idled(excusesSilence: Bool)
         /// The leader begins to decide.
         case decisionsBegan
-        /// It is the turn of this verdict to be recorded.
+        /// The leader records the verdict on this region, if it has changed.
         case verdictIsDue(JudgedPair)
-        /// The leader has looked at everything else.
+        /// The leader has finished the rest of its review.
         case lookEnded
     }
 
-    /// What it has found that concerns another room.
+    /// A finding that concerns another layer.
     enum Finding {
         case agentGreeted(AgentID)
-        /// They have the certificate of this one agent.
+        /// Two hosts use this agent's certificate.
         case twoHosts(AgentID)
         case firstReport(AgentID)
         case fencesFoundOpen(AgentID, before: AgentReport?)
@@ -124,7 +124,7 @@ struct Monitoring: Layer {
         return watchQuorum()
     }
 
-    /// When time alone may next let a review come to something; now, while other controllers or the store are waited for.
+    /// When the next review is due without any event; now, while waiting for other controllers or the store.
     var nextDue: Instant {
         let isChanging =
             snapshot.controllerSet.outgoing != nil || snapshot.applications.values.contains { $0.openProposal != nil }

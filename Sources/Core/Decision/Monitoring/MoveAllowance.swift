@@ -1,7 +1,8 @@
 import Domain
 import Runbook
 
-/// The checks of the active region that a move makes fail, and that count neither for it nor against it meanwhile (safety contract, 3.3).
+/// The checks of the active region that a move is expected to make fail. Meanwhile they count neither for nor against
+/// it (safety contract, 3.3).
 ///
 /// The runbook's timeouts limit the allowance: it ends when a step fails or is in doubt.
 package enum MoveAllowance: Comparable, Sendable {

@@ -1,32 +1,33 @@
 import Domain
 
-/// The agents that look at other regions: all of a small region, some of a large one, so that thousands of agents do not ask the same
-/// address (safety contract, 3.3).
+/// The agents that probe other regions: all in a small region, a subset in a large one, so that thousands of agents do
+/// not probe the same address (safety contract, 3.3).
 ///
-/// Each controller chooses by itself, and judges by its own choice only. The other agents look seldom: enough to know what was up, so that
-/// they can take an observer's place at any time.
+/// Each controller chooses independently, and judges only by its own choice. The other agents probe rarely: just enough
+/// to know what was up, so that they can replace an observer at any time.
 struct Observers: Sendable {
-    /// So that neither a rack nor a path of the network has most of them.
+    /// Enough that no single rack or network path has most of them.
     static let most = 15
     /// An agent that was silent for longer than this is replaced, even if it reports seldom.
     static func patience(reportEvery period: Duration) -> Duration { max(.seconds(10), period * 3) }
 
     /// How many agents are expected in each region.
     private var counts: [RegionID: Int] = [:]
-    /// The next whole second, however often the controller looks.
+    /// The next whole second, however often the controller reviews.
     private(set) var dueAt = Instant.boot
 
-    /// A new agent of a small region looks at others at once.
+    /// A new agent in a small region becomes an observer at once.
     mutating func admit(_ view: inout AgentView) {
         let count = counts[view.region, default: 0]
         counts[view.region] = count + 1
         if count >= Self.most { view.pulse.observerSince = nil }
     }
 
-    /// Together the others look as often as one observer of every so many.
+    /// The factor by which non-observers slow their probes, so that together they probe about as often as the
+    /// observers.
     func turns(in region: RegionID) -> Int { max(1, counts[region, default: 0] / Self.most) }
 
-    /// The names of those whose part changes.
+    /// Returns the agents whose role changes.
     mutating func choose(among agents: [AgentView], silentFor patience: Duration, at now: Instant) -> [AgentID] {
         guard dueAt <= now else { return [] }
         dueAt = Instant(sinceBoot: .seconds(now.sinceBoot.components.seconds + 1))
@@ -43,14 +44,15 @@ struct Observers: Sendable {
     }
 }
 
-/// An agent that may look at other regions. The first ones do.
+/// A possible observer. The lowest in sort order are chosen.
 private struct Candidate: Comparable {
-    /// Who is there goes before who is not, and who looks already before who would begin: so controllers come to the same choice.
+    /// Live agents rank before absent ones, and those that already probe before those that would start, so that
+    /// controllers converge on the same choice.
     private var rank: Int
     private var lot: UInt64
     let index: Int
 
-    /// An announced absence is one too: its region needs the view meanwhile.
+    /// An announced absence counts as gone too: the region needs observers meanwhile.
     init(_ agents: [AgentView], _ index: Int, isGone: (AgentLiveness) -> Bool) {
         let pulse = agents[index].pulse
         let flaws = [isGone(pulse), !pulse.hasReported, !pulse.looksOutside, !pulse.isObserver]

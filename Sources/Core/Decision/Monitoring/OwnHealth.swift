@@ -1,12 +1,12 @@
 import Domain
 
-/// What this controller has measured of itself and of the store, beyond what its agents and keepers tell.
+/// This controller's own health and that of the store, beyond what its agents and grantors report.
 struct OwnHealth: Sendable {
     /// The newest probe of the store's members; `nil` where it has none.
     fileprivate(set) var probe: StoreProbe?
     /// The member that each controller asks first, as it last published that: it is remembered while the controller is offline.
     fileprivate(set) var preferredMembers: [ControllerID: String] = [:]
-    /// Where the fold of the journal has stood still since when, while the store has later records.
+    /// The position at which journal replay has stalled, and since when, while the store has later records.
     fileprivate var stall: (position: JournalPosition, since: Instant)?
 
     mutating func note(_ probe: StoreProbe) { self.probe = probe }
@@ -40,7 +40,7 @@ extension Monitoring {
         )
     }
 
-    /// What a controller says of itself; `nil` if it is offline, or of an older version.
+    /// The health that a controller publishes; `nil` if it is offline, or of an older version.
     func health(of controller: ControllerID) -> ControllerHealth? {
         (controller == settings.id ? verdicts.published : snapshot.publications[controller])?.health
     }
@@ -50,13 +50,13 @@ extension Monitoring {
         [context.startedAt + unheardAfter, health.stall.map { $0.since + OwnHealth.longestStall }].compactMap(\.self)
     }
 
-    /// An agent that was restarted is back by then, and the verdict on a lost region is not kept waiting behind this news.
+    /// A restarted agent is back by then, and the verdict on a lost region is not queued behind this update.
     var unheardAfter: Duration {
         let detections = cluster.applications.values.map(\.plan.detection)
         return (detections.map(\.silenceAfter).max() ?? Detection().silenceAfter) + AgentHello.longestReturn * 2
     }
 
-    /// A single controller has no one to tell.
+    /// `nil` for a single controller, which has no peers to inform.
     private var unheardAgents: [UnheardAgents]? {
         let (silence, now) = (unheardAfter, now.instant)
         guard snapshot.controllerSet.everyone != [settings.id], now >= context.startedAt + silence else { return nil }

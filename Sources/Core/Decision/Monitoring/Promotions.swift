@@ -3,11 +3,11 @@ import Runbook
 
 // Which promotions the fences of a move's target stay closed for (``AwaitedPromotions``).
 extension ClusterState {
-    /// The hooks of those that are still to come before the application is activated.
+    /// The promotion hooks that are still to run before the application is activated.
     ///
     /// - Parameters:
     ///   - state: the application.
-    ///   - assignment: as the board has it, which may be ahead of the journal that this controller has read.
+    ///   - assignment: as the snapshot has it, which may be ahead of the journal that this controller has read.
     /// - Returns: none unless a move is under way.
     func awaitedPromotions(of state: ApplicationState, under assignment: Assignment) -> [HookName] {
         guard state.assignment.epoch >= assignment.epoch else {

@@ -5,23 +5,24 @@ import OperatorAPI
 struct QuorumWatch: Sendable {
     /// When the store last answered this process; `nil` before the first time.
     private(set) var storeAnsweredAt: Instant?
-    /// Since when the board has shown no leader; `nil` while it shows one.
+    /// Since when the snapshot has shown no leader; `nil` while it shows one.
     fileprivate(set) var leaderlessSince: Instant?
-    /// The trouble that people were paged about; `nil` while decisions are possible.
+    /// The loss of quorum that was paged; `nil` while decisions are possible.
     fileprivate(set) var trouble: UndecidedView?
 
-    /// Why the store has refused since, by its own words.
+    /// The store's error message, if it has failed since its last response.
     fileprivate var failure: String?
 
     mutating func noteAnswer(at instant: Instant) { (storeAnsweredAt, failure) = (instant, nil) }
 
     mutating func noteFailure(_ reason: String) { failure = reason }
 
-    /// A restart of the store or a change of the leader is over by then; after that people are paged.
+    /// A restart of the store or a change of the leader is over by then; after that operators are paged.
     static let patience = Duration.seconds(30)
-    /// Operators who ask are told sooner. Longer than the silence of a leader and of one member of the store, one after the other.
+    /// Operators' queries show the problem sooner. Longer than a leader's silence followed by that of one store member.
     static let doubt = Duration.seconds(5)
-    /// From then on the status names the silence, so that a console can ask the others in time. Nothing is decided by it.
+    /// From then on the status shows the silence, so that a console can switch controllers in time. No decision depends
+    /// on it.
     static let notice = Duration.seconds(2)
 
     /// For how long the store has not answered this process.
@@ -30,7 +31,7 @@ struct QuorumWatch: Sendable {
 
 // The leader, as far as this process can know it (safety contract, 3.5).
 extension Monitoring {
-    /// A controller without a vote asks the store for nothing, so it cannot tell.
+    /// A non-voting controller sends the store no requests, so it cannot tell.
     var watchesQuorum: Bool { snapshot.controllerSet.includes(settings.id) && !isPlanted(.nobodyIsToldWithoutQuorum) }
 
     mutating func watchQuorum() -> [Finding] {
@@ -68,7 +69,8 @@ extension Monitoring {
             .map { $0 + QuorumWatch.patience }
     }
 
-    /// The leader. If the store has not confirmed the board for a while, its leader is out of date and does not count.
+    /// The leader. If the store has not confirmed the snapshot for a while, its leader is out of date and does not
+    /// count.
     func knownLeader(at now: Moment) -> ControllerID? { isStoreSilent(at: now) ? nil : snapshot.leader }
 
     /// The reason why no decision is possible, for operators who ask: earlier than the page about it.
@@ -89,14 +91,14 @@ extension Monitoring {
         return now.wall + (.zero - silence)
     }
 
-    /// The answer to an operator's order while no leader is known.
+    /// The response to an operator's command while no leader is known.
     func adviceWithoutLeader(at now: Moment) -> String {
         guard let undecided = undecided(at: now) else { return "there is no leader; try again" }
         let last = undecided.lastLeader.map { "; last leader: \($0)" } ?? ""
         return "\(undecided.reason), since \(undecided.since)\(last)"
     }
 
-    /// A controller without a vote asks the store for nothing, so it cannot tell.
+    /// A non-voting controller sends the store no requests, so it cannot tell.
     func isStoreSilent(at now: Moment) -> Bool {
         snapshot.controllerSet.includes(settings.id) && silence(at: now) >= QuorumWatch.doubt
     }
@@ -106,11 +108,11 @@ extension Monitoring {
     }
 }
 
-/// The verdict of the controllers together on a region (rule S2).
+/// The controllers' collective verdict on a region (rule S2).
 package enum CommonVerdict: Hashable, Sendable {
     /// A majority of the configured controllers holds it.
     case agreed(Verdict)
-    /// A majority publishes, and no verdict has a majority: that is doubt. One line for each controller.
+    /// A majority publishes, but no verdict has a majority, so the region is in doubt. One line for each controller.
     case split([String])
 }
 
@@ -185,7 +187,8 @@ extension CoordinationSnapshot {
 }
 
 extension [VerdictOpinion] {
-    /// Each controller has one about each region of each application, and publishes them in order. If one does not, all are looked through.
+    /// A binary search: each controller publishes one opinion per application and region, sorted. Falls back to a
+    /// linear scan.
     fileprivate func about(_ region: RegionID, of application: ApplicationID) -> VerdictOpinion? {
         var (low, high) = (startIndex, endIndex)
         while low < high {

@@ -1,13 +1,13 @@
 import Domain
 
-/// The databases that have taken the writes of each application's active region, by what agents said of them.
+/// The databases that have taken the writes of each application's active region, as reported by agents.
 struct WrittenDatabases: Sendable {
     /// For each of an application's databases, the names under which it has taken writes: its own, and that of a spare after it.
     private var names: [ApplicationID: [Set<DatabaseName>]] = [:]
     /// The last epoch in which writes were seen to work, and when they stopped.
     private var writes: [ApplicationID: (epoch: Epoch, stoppedAt: Timestamp?)] = [:]
 
-    /// With all that take writes in the active region now.
+    /// Records all databases that now take writes in the active region.
     fileprivate mutating func note(writers: Set<DatabaseName>, of application: ApplicationID) {
         var known = names[application, default: []]
         for name in writers.sorted() where !known.contains(where: { $0.contains(name) }) {
@@ -26,12 +26,13 @@ struct WrittenDatabases: Sendable {
         if writes[state.plan.application]?.stoppedAt == nil { writes[state.plan.application]?.stoppedAt = now }
     }
 
-    /// When this controller has seen writes stop that had worked in the present epoch.
+    /// When this controller has seen writes stop that had worked in the current epoch.
     fileprivate func stop(of state: ApplicationState) -> Timestamp? {
         writes[state.plan.application].flatMap { $0.epoch == state.assignment.epoch ? $0.stoppedAt : nil }
     }
 
-    /// The databases of one region of which one each has to take writes, when the application is active there. A spare has to take none.
+    /// Groups a region's databases: one of each group must take writes while the application is active there. A spare
+    /// need not.
     fileprivate func needed(of application: ApplicationID, among databases: [DatabaseDescription])
         -> [[DatabaseDescription]]
     {
@@ -41,7 +42,7 @@ struct WrittenDatabases: Sendable {
 }
 
 extension Monitoring {
-    /// To be called before each hello is taken, since the last one may be older than the plan or the epoch, and after it.
+    /// Call both before and after recording each hello: the previous one may predate the plan or the epoch.
     ///
     /// - Returns: where writes work.
     mutating func noteWrittenDatabases(of agent: AgentID) -> [Finding] {
@@ -72,18 +73,18 @@ extension Monitoring {
 
     /// Why customers' writes fail where an application is active or is to be; `nil` where nothing is known to refuse them.
     func refusedWrites(to application: ApplicationID, in region: RegionID, at now: Instant) -> String? {
-        // After a start of this controller, its agents have yet to say it.
+        // After a controller restart, its agents have yet to report their databases.
         if let absent = agents.all(in: region, where: { $0.hello == nil && now < $0.returnsBy }).first {
             return "agent \(absent.id) is not back yet"
         }
         return refusalOfDatabases(to: application, in: region)
     }
 
-    /// The same, by those agents that are there.
+    /// The same, from the connected agents only.
     func refusalOfDatabases(to application: ApplicationID, in region: RegionID) -> String? {
         let databases = databases(of: application, in: region)
         for group in writtenDatabases.needed(of: application, among: databases.map(\.database)) {
-            // One that cannot be asked may take them.
+            // A database that cannot be queried may be taking writes.
             guard let first = group.first, group.allSatisfy({ $0.takesWrites == false }) else { continue }
             let agent = databases.first { $0.database == first }?.agent
             let reason = first.reason.map { ": \($0)" } ?? ""
@@ -92,7 +93,8 @@ extension Monitoring {
         return nil
     }
 
-    /// One that took writes until its agent left cannot be asked. Without it, a spare would seem to be all there is.
+    /// Includes, with unknown state, a primary whose agent has disconnected. Otherwise a spare would seem to be the
+    /// only database.
     private func databases(of application: ApplicationID, in region: RegionID)
         -> [(agent: AgentID, database: DatabaseDescription)]
     {

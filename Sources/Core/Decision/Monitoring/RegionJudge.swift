@@ -10,7 +10,7 @@ package struct RegionJudge: Sendable {
     /// The standing verdict rests on evidence that this process has seen itself. One that only the journal remembers is shown,
     /// but nothing is decided on it.
     private var isOwn = false
-    /// The result of the present evidence, in effect or not yet.
+    /// The result of the current evidence, in effect or not yet.
     package private(set) var assessment: Assessment?
     private var silence = Run()
     /// After the start of a controller the region's agents may still be connecting: until then silence alone proves nothing.
@@ -32,12 +32,12 @@ package struct RegionJudge: Sendable {
     /// The verdict in effect, if this process has the evidence for it.
     package var proven: Verdict? { isOwn ? standing : nil }
 
-    /// When the region itself showed the first bad sign, or else others saw it.
+    /// When the region itself showed the first symptom, or else when other regions saw it.
     package var troubledSince: Instant? {
         [silence.since, critical.since].compactMap { $0 }.min() ?? assessment?.since
     }
 
-    /// The evidence for the verdict is no longer seen: the verdict is still shown, and counts again when there is evidence.
+    /// Marks the evidence as lost. The verdict is still shown, and counts again once there is new evidence.
     package mutating func loseSight() { isOwn = false }
 
     /// The verdict that would replace the standing one if nothing changed, and when.
@@ -55,7 +55,7 @@ package struct RegionJudge: Sendable {
         }
     }
 
-    /// Looks at the evidence again, if it may say something else than at the last look; if not, only time has passed.
+    /// Re-evaluates the evidence if it may have changed since the last call; otherwise only advances time.
     package mutating func judge(
         _ picture: Picture,
         agents: [AgentView],
@@ -65,7 +65,7 @@ package struct RegionJudge: Sendable {
         if picture != self.picture || assessment == nil || allowance.endsAt.map({ $0 <= now }) == true {
             self.picture = picture
             let subject = subject()
-            // What a move did to the region that it has left is a standby's trouble.
+            // Failures that a move caused in the region that it left count as a standby's faults.
             if !subject.isActive { allowance = LingeringAllowance() }
             allowance.follow(subject.isActive ? picture.allowance : .none, of: subject.plan, at: now)
             assessment = assess(subject, agents: agents, at: now)
@@ -73,7 +73,7 @@ package struct RegionJudge: Sendable {
         conclude(by: picture.detection, at: now)
     }
 
-    /// Looks at the evidence again.
+    /// Re-evaluates the evidence.
     ///
     /// - Returns: whether another verdict took effect.
     @discardableResult
@@ -82,7 +82,7 @@ package struct RegionJudge: Sendable {
         return conclude(by: subject.plan.detection, at: now)
     }
 
-    /// When the passing of time alone may make another judgement of the same picture.
+    /// When the passage of time alone may change the verdict on the same evidence.
     func dues(by detection: Detection) -> [Instant] {
         [
             suspected(by: detection)?.at, trouble.since.map { $0 + detection.recover },
@@ -114,9 +114,9 @@ package struct RegionJudge: Sendable {
         return true
     }
 
-    /// Flapping restarts every run, so that no row lasts for `confirm`; but the region must not count as healthy
-    /// either. If it has not been up for as long as recovery takes, people are told, and nothing is moved on
-    /// such evidence (rule S2).
+    /// Flapping resets every streak, so no row lasts for `confirm`; but the region must not count as healthy either. If
+    /// it has not been up for the recovery period, operators are paged, and nothing is moved on such evidence (rule
+    /// S2).
     private func verdictOnFlapping(_ newer: Assessment, by detection: Detection, at now: Instant) -> Verdict? {
         guard standing == .healthy || standing == nil, let since = trouble.since, since + detection.recover <= now
         else {
@@ -181,7 +181,7 @@ package struct RegionJudge: Sendable {
         agentsReturnBy = local.returnsBy
         critical.observe(firstBad: local.criticalSince, at: now)
         fenced.observe(firstBad: local.fencedSeen ? now : nil, at: now)
-        // An up-vote is no bad result with a beginning: it counts from when it was first seen.
+        // An up vote carries no start time, so it counts from when it was first seen.
         let isUpSomewhere = vantage.contains { $0.1.vote == .up }
         seenUp.observe(firstBad: isUpSomewhere ? now : nil, at: now)
         for (region, view) in vantage {
@@ -190,7 +190,7 @@ package struct RegionJudge: Sendable {
         }
     }
 
-    /// The latest beginning among all that the row rests on.
+    /// The latest start among the conditions that the row depends on.
     private func since(_ row: VerdictRow, vantage: [RegionID], quorum: Int, at now: Instant) -> Instant? {
         let downSince = vantage.compactMap { down[$0]?.since }.sorted()
         let noneUpSince = vantage.map { notUp[$0]?.since ?? now }.max() ?? now
@@ -210,13 +210,13 @@ package struct RegionJudge: Sendable {
 }
 
 extension Assessment {
-    /// Something speaks for its health: that nothing was heard yet does not.
+    /// Healthy on positive evidence, not merely because nothing has been reported yet.
     var isWell: Bool { verdict == .healthy && isVouchedFor }
 }
 
 /// The table of verdicts. That of the safety contract, 3.3, is printed from it.
 enum VerdictRow {
-    /// How the region's own agents are; the first that applies.
+    /// The state of the region's own agents; the first case that applies.
     enum Agents: CaseIterable {
         case noneExpected, silent, critical, fenced, reporting
 
@@ -266,16 +266,17 @@ enum VerdictRow {
     }
 }
 
-/// An unbroken run of something bad, and when it began.
+/// An unbroken streak of a condition, and when it began.
 ///
-/// The results themselves tell when the first bad one came. After an interruption the run begins again, however old its parts are.
+/// The results carry the time of the first failure. After an interruption the streak restarts, however old those times
+/// are.
 struct Run: Hashable, Sendable {
     private(set) var since: Instant?
     private var brokenAt = Instant.boot
 
     /// - Parameters:
-    ///   - firstBad: when the first bad result of the present run came; `nil` while all is well.
-    ///   - now: the moment of the look.
+    ///   - firstBad: the first failure of the current streak; `nil` while the condition does not hold.
+    ///   - now: the time of the observation.
     mutating func observe(firstBad: Instant?, at now: Instant) {
         guard let firstBad else {
             if since != nil { brokenAt = now }
@@ -286,7 +287,7 @@ struct Run: Hashable, Sendable {
     }
 }
 
-/// All that a judgement rests on, in short: while the picture is the same, only time can change the judgement.
+/// A cheap summary of a judgement's inputs. While it is unchanged, only time can change the verdict.
 package struct Picture: Hashable, Sendable {
     private var planVersion: PlanVersion
     private var activeRegion: RegionID

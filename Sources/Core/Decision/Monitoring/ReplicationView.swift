@@ -3,23 +3,23 @@ import Domain
 /// The last report of one agent on the databases of its region, check by check. A failing check makes it older, not unknown
 /// (failure F8).
 struct ReplicationView: Hashable, Sendable {
-    /// Which database; the same check looks at both sides of it.
+    /// Identifies a database. The same check samples both its primary and its standbys.
     struct Gauge: Hashable, Sendable {
         var application: ApplicationID
         var check: CheckID
     }
 
-    /// By what standbys know themselves.
+    /// The lag as standbys measure it themselves.
     private(set) var lags: [Gauge: LagSample] = [:]
-    /// By what backups would bring back.
+    /// The loss if the database were restored from backups.
     private(set) var restorable: [Gauge: LagSample] = [:]
-    /// Up to where standbys have received the log of their source.
+    /// The WAL positions that standbys have received from their source.
     private(set) var received: [Gauge: ReceivedLog] = [:]
-    /// Where the logs of servers that take writes were known to end.
+    /// The known WAL end positions of servers that take writes.
     private(set) var sources: [Gauge: SourceSamples] = [:]
-    /// When the first of those was heard, on the present timeline.
+    /// When the first of those was heard, on the current timeline.
     private(set) var sourcesSince: [Gauge: Instant] = [:]
-    /// The logs of databases that followed no other server when they were last seen.
+    /// The WAL positions of databases that were not standbys when last seen.
     private(set) var primaries: [Gauge: PrimaryLog] = [:]
 
     /// How servers were set up when they last took writes.
@@ -28,10 +28,10 @@ struct ReplicationView: Hashable, Sendable {
     /// The agent process that reported each gauge last.
     private var tellers: [Gauge: ProcessNumber] = [:]
 
-    /// Takes in a check of a report, with the times when it was heard and, if known, after which it was sent.
+    /// Records one check of a report, with its arrival time and, if known, a lower bound on its send time.
     mutating func take(_ check: CheckReport, by process: ProcessNumber, heardAt: Instant, sentAfter: Instant?) {
         let gauge = Gauge(application: check.application, check: check.check)
-        // Its file may name another database than that of the earlier process. A look that found none proves nothing about either.
+        // A new process may be configured with another database. A probe that reached none proves nothing about either.
         let hasLooked = check.latest.outcome != .failed || !check.latest.figures.isEmpty
         let isNew = hasLooked && tellers.updateValue(process, forKey: gauge) != process
         if isNew { (lags[gauge], restorable[gauge], received[gauge]) = (nil, nil, nil) }
@@ -80,7 +80,7 @@ struct ReplicationView: Hashable, Sendable {
         }
     }
 
-    /// A standby is looked at again in a moment. A source that is lost is not, and its log has the same places under any plan.
+    /// Standbys are sampled again shortly. A lost source is not, and its WAL positions are the same under any plan.
     mutating func forgetStandbys(of application: ApplicationID) {
         lags = lags.filter { $0.key.application != application }
         received = received.filter { $0.key.application != application }
@@ -106,7 +106,7 @@ struct LagSample: Hashable, Sendable {
     private static let longest = 1e9
 }
 
-/// The log of a database that follows no other server, as it was last seen.
+/// The last seen WAL position of a database that is not a standby.
 struct PrimaryLog: Hashable, Sendable {
     var end: LogPosition
     var timeline: Int?
@@ -130,13 +130,13 @@ struct PrimaryLog: Hashable, Sendable {
     }
 }
 
-/// How much of its source's log a standby had at one moment.
+/// How much of its source's WAL a standby had at one moment.
 struct ReceivedLog: Hashable, Sendable {
     var position: LogPosition
     var timeline: Int?
     var takenAt: Instant
-    /// Its latest positions with the times when each was first seen, the present one last. Standbys are sampled at different moments,
-    /// so their latest positions alone do not tell which one has more.
+    /// Its latest positions with the times when each was first seen, the current one last. Standbys are sampled at
+    /// different moments, so their latest positions alone do not tell which one has more.
     private var history: [Mark]
 
     private struct Mark: Hashable, Sendable {
@@ -183,12 +183,12 @@ extension AgentView {
     }
 }
 
-/// A standby that gets nothing from the active region.
+/// A standby that receives no WAL from the active region.
 struct StoppedStandby {
     var region: RegionID
     var check: CheckID
     var since: Instant
-    /// What its agent has found out.
+    /// The cause that its agent reports.
     var cause: String
 }
 

@@ -1,10 +1,10 @@
 import Domain
 
-/// The members of etcd as the controllers see them together. A member works if any controller finds that it does.
+/// The etcd members as all controllers see them together. A member works if any controller finds that it does.
 struct StoreMembers: Sendable {
     struct Member: Sendable {
         var probed: StoreMember
-        /// `nil` if it cannot be told.
+        /// `nil` if unknown.
         var region: RegionID?
         /// It is named after a controller, as those of `holdfast init` are.
         var isBundled: Bool
@@ -18,7 +18,7 @@ struct StoreMembers: Sendable {
 
     /// By name; empty where the store has no members, or they were not probed yet.
     let all: [Member]
-    /// From whom to whom a connection is reported missing.
+    /// The (from, to) pairs of members whose connection is reported missing.
     fileprivate let missingLinks: Set<[String]>
 
     var majority: Int { all.count / 2 + 1 }
@@ -42,11 +42,11 @@ struct StoreMembers: Sendable {
         return min(connected, survivors.count - min(room, survivors.count { $0.region == nil }))
     }
 
-    // MARK: What is wrong
+    // MARK: Faults
 
     /// One thing that an operator has to repair.
     struct Fault: Hashable, Sendable {
-        /// What is wrong, in the same words for as long as it lasts.
+        /// What is wrong. The text stays the same while the fault lasts.
         var summary: String
         var detail: String?
         var fix: String

@@ -17,7 +17,7 @@ struct VantageView: Hashable, Sendable {
         }
         let silence = subject.plan.detection.silenceAfter
         let heard = expected.filter { agents[$0].pulse.isHeard(within: silence, at: now) }
-        // A few observers do not speak for a region that is mostly silent.
+        // A few observers do not represent a region that is mostly silent.
         guard heard.count > expected.count / 2 else {
             self.init(.abstains, "agents not heard")
             return
@@ -31,7 +31,8 @@ struct VantageView: Hashable, Sendable {
         let downSince = views.compactMap(\.downSince).sorted()
         let up = views.count { $0.isUp }
         let majority = observers / 2 + 1
-        // Some speak for many only if they hardly differ: a fault of the network may hide a healthy region from some hosts.
+        // A subset of the agents needs a two-thirds majority: a network fault may hide a healthy region from some
+        // hosts.
         let needed = observers < expected.count ? max(majority, (up + downSince.count) * 2 / 3) : majority
         if downSince.count >= needed {
             self.init(
@@ -64,7 +65,7 @@ private struct AgentVote {
     }
 
     private let sight: Sight
-    /// It holds that a check went down that it had seen up, and is not up again.
+    /// A check that the agent had seen up went down, and is not up again.
     let isTroubled: Bool
 
     var isUp: Bool { if case .up = sight { true } else { false } }
@@ -75,7 +76,8 @@ private struct AgentVote {
 
     private init(sight: Sight, isTroubled: Bool) { (self.sight, self.isTroubled) = (sight, isTroubled) }
 
-    /// The vote of an agent that is heard. `isInTouch` says that reports of its region are known to cross a border.
+    /// The vote of a reporting agent. `hasCrossRegionLink` says that reports from its region are known to cross
+    /// regions.
     init(of subject: JudgedRegion, by agent: AgentView, isInTouch: Bool) {
         let reports = agent.criticalVantageReports(of: subject)
         let down = reports.filter { $0.status == .down }
@@ -100,7 +102,7 @@ private struct AgentVote {
         if let doubt = agent.selfDoubt(about: subject, isInTouch: isInTouch) { return .abstains(doubt) }
         let known = bad.filter { agent.hasSeenUp($0) || isPlanted(.neverSeenUpCounts) }
         let since = known.compactMap { agent.badSince($0) }.min()
-        // What it saw before its view counted has not stood yet.
+        // Failures from before the agent became an observer do not count towards the confirmation time.
         return since.map { .down(since: max($0, agent.pulse.observerSince ?? .boot)) } ?? .abstains(Assessment.unseen)
     }
 }
@@ -114,7 +116,7 @@ extension AgentView {
         }
     }
 
-    /// The reason why this agent's failures may be its own trouble; `nil` if there is none.
+    /// Why this agent's failures may be its own fault; `nil` if there is no such reason.
     fileprivate func selfDoubt(about subject: JudgedRegion, isInTouch: Bool) -> String? {
         if isStarved { return "agent gets too little CPU time" }
         let others =
@@ -129,8 +131,8 @@ extension AgentView {
 }
 
 extension JudgedRegion {
-    /// An agent that has no third region to look at is known to be connected when its reports cross a border: the controller
-    /// is in a third region, or it is here and hears a third region.
+    /// An agent with no third region to probe is known to have connectivity when reports cross regions: the controller
+    /// is in a third region, or it is in one of these two and hears a third.
     fileprivate func isHeardAcrossRegions(from home: RegionID, agents: [AgentView], at now: Instant) -> Bool {
         let known = [home, region]
         if !known.contains(controllerRegion) { return true }

@@ -1,19 +1,19 @@
 import Domain
 
-/// What this controller thinks of the regions, and the others with it.
+/// This controller's verdicts on regions, and their agreement with those of its peers.
 struct Verdicts: Sendable {
     fileprivate(set) var judges: SortedDictionary<JudgedPair, RegionJudge> = [:]
     /// Since when the controllers' verdicts on a region have been split.
     fileprivate(set) var splits: [JudgedPair: Instant] = [:]
-    /// When regions were last judged, whether or not there was anything new to look at.
+    /// When regions were last judged, whether or not the evidence had changed.
     private(set) var judgedAt = Instant.boot
     /// The last publication; `nil` before the first.
     fileprivate(set) var published: Publication?
     fileprivate(set) var publishedAt = Instant.boot
 
-    /// An agent that was silent for this long may count as missing: that it is heard again is news.
+    /// After this much silence an agent may count as missing, so its next report triggers a review.
     fileprivate(set) var shortestSilence = Duration.zero
-    /// Since when the checks of each application's present plan are awaited.
+    /// Since when the checks of each application's current plan are awaited.
     private(set) var plansSince: [ApplicationID: Instant] = [:]
 
     mutating func noteNothingNew(at now: Instant) { judgedAt = now }
@@ -27,7 +27,7 @@ struct Verdicts: Sendable {
     mutating func stopLeading() { splits = [:] }
 }
 
-/// A region as one application needs it.
+/// A region, judged for one application.
 struct JudgedPair: Hashable, Comparable {
     var application: ApplicationID
     var region: RegionID
@@ -64,13 +64,13 @@ extension Monitoring {
         noteEndedGrants()
     }
 
-    /// On whom the verdicts for a plan rest; the same for many plans.
+    /// Selects the agents whose reports decide a plan's verdicts; many plans share one.
     private struct Witnesses: Hashable {
         var regions: [RegionID]
         var silence: Duration
     }
 
-    /// Of all agents in other regions it only counts that one is heard: then reports cross a border.
+    /// Outside the plan's regions, one reporting agent is enough: it shows that reports cross regions.
     private func agents(_ witnesses: Witnesses) -> [AgentView] {
         let outsider = agents.first(outside: witnesses.regions) {
             $0.isHeard(within: witnesses.silence, at: now.instant)
@@ -102,9 +102,10 @@ extension Monitoring {
         )
     }
 
-    /// Publishes this controller's verdicts, and for which applications none of its grants is alive. A controller that
-    /// hears only agents of its own region, or none, has no verdicts (safety contract, 3.3). What the board does not
-    /// show is published again: the store may not have taken it, or may have lost sight of this controller for a while.
+    /// Publishes this controller's verdicts, and for which applications none of its grants is valid. A controller that
+    /// hears only agents of its own region, or none, has no verdicts (safety contract, 3.3). What the snapshot does not
+    /// show is published again: the store may not have taken it, or may have lost contact with this controller for a
+    /// while.
     private mutating func publish(_ acknowledgements: [LinkAcknowledgement]) {
         var publication = verdicts.published ?? Publication(number: 0, opinions: [], instance: settings.instance)
         publication.opinions = isBlind(at: now.instant) ? [] : standingOpinions
@@ -121,7 +122,7 @@ extension Monitoring {
         emitNow(.publish(publication))
     }
 
-    /// Until then a board may be older than what was published.
+    /// Until then a snapshot may be older than what was published.
     private static let boardIsLateBy = Duration.seconds(1)
 
     /// The leader writes the verdict of the cluster into the journal.
@@ -186,13 +187,14 @@ extension Monitoring {
         return snapshot.commonVerdict(on: region, of: application, under: state.planVersion)
     }
 
-    /// Whether its exposure means anything: the trouble of a region is reported separately, and standbys fall behind in it.
+    /// Whether its exposure is meaningful: a region's fault is reported separately, and standbys fall behind during
+    /// one.
     func isWell(_ state: ApplicationState) -> Bool {
         standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
             && !cluster.isBeingRecovered(state.plan.application)
     }
 
-    /// After how long the silence of an agent means something, by any plan.
+    /// The silence thresholds of all plans.
     var silences: Set<Duration> {
         let detections = cluster.applications.values.map(\.plan.detection)
         return Set(
@@ -228,7 +230,8 @@ extension Monitoring {
         }
     }
 
-    /// Whether it hears agents of its own region only, or none: then it cannot tell its own trouble from that of others.
+    /// Whether it hears only agents of its own region, or none. It then cannot tell its own isolation from a remote
+    /// failure.
     func isBlind(at now: Instant) -> Bool {
         let states = cluster.applications.values
         let silence = states.indices.map { states[$0].plan.detection.silenceAfter }.min() ?? Detection().silenceAfter

@@ -1,9 +1,9 @@
 import Domain
 
-/// Decides from what stands at the primary whether DNS records may be changed under the fencing token
-/// (safety contract, 3.4).
+/// Decides from the primary name server's records whether they may be changed under the fencing token (safety contract,
+/// 3.4).
 ///
-/// The answer's conditions are the snapshots themselves: what changes between reading and writing, the server refuses.
+/// The snapshots are the update's preconditions, so the server rejects it if anything changes between read and write.
 package struct DNSChangeDecision: Hashable, Sendable {
     package enum Purpose: Hashable, Sendable {
         /// The first time: there is no token yet.
@@ -27,7 +27,7 @@ package struct DNSChangeDecision: Hashable, Sendable {
     /// Our own value.
     package var token: DNSToken
     package var wanted: [DNSWantedRecord]
-    /// A person's word that what stands under this fingerprint may be replaced despite its tokens and rules.
+    /// An operator's consent to replace the records with this fingerprint, despite their tokens and routing rules.
     package var override: DNSFingerprint?
 
     package init(purpose: Purpose, token: DNSToken, wanted: [DNSWantedRecord], override: DNSFingerprint? = nil) {
@@ -45,7 +45,8 @@ package struct DNSChangeDecision: Hashable, Sendable {
         guard refusals.isEmpty else { return .refuse(refusals) }
         let due = pairs.filter { !isAsWanted($0, standing: $1) }
         guard !due.isEmpty else { return .alreadyDone }
-        // A move writes the whole group. Whether one message can, an adoption shows, also that of a group that has grown.
+        // A move writes the whole group. An adoption does too, which proves that it fits in one message, even after the
+        // group has grown.
         return .write((purpose == .adopt ? pairs : due).compactMap { change(to: $0, standing: $1) })
     }
 
@@ -65,7 +66,7 @@ package struct DNSChangeDecision: Hashable, Sendable {
         if record.values.isEmpty { refusals.append(.noValues(record.key)) }
         guard let snapshot else { return refusals + [.notRead(record.key)] }
         if let refusal = refusal(of: record.key, carrying: snapshot.token) { refusals.append(refusal) }
-        // Only a failover has no time to ask.
+        // Only a failover overwrites routing rules: it has no time to ask.
         if purpose != .change, !snapshot.routing.isEmpty { refusals.append(.routed(record.key, snapshot.routing)) }
         return refusals
     }
@@ -108,17 +109,17 @@ package enum DNSRefusal: Hashable, Sendable {
     case tokenNotOlder(DNSRecordKey, found: DNSToken, ours: DNSToken)
     /// `adopt` is for records without a token.
     case tokenPresent(DNSRecordKey, text: String)
-    /// The rules would be lost by which the name server chooses one of several record sets.
+    /// The name server's routing rules, which choose among several record sets, would be lost.
     case routed(DNSRecordKey, [String])
     /// The plan gives no values: a record set is never emptied.
     case noValues(DNSRecordKey)
     case invalidValue(DNSRecordKey, value: String)
     /// The primary's state is not known: that is not the same as absent.
     case notRead(DNSRecordKey)
-    /// The records have changed since the person gave the override.
+    /// The records have changed since the operator gave the override.
     case overrideOutdated(given: DNSFingerprint, found: DNSFingerprint)
 
-    /// Whether a person may decide otherwise.
+    /// Whether an operator may decide otherwise.
     package var isOverridable: Bool {
         switch self {
         case .tokenMissing, .tokenForeign, .tokenNotOlder, .tokenPresent, .routed: true

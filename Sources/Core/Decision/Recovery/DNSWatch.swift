@@ -38,7 +38,7 @@ extension Recovery {
             if isAfterRepair || !dnsWatch.isExpected(key) {
                 noteDrift(.repairing, of: task, details)
             }
-            // If a repair did not help, the next one follows at the next look, not at once.
+            // If a repair did not help, the next attempt waits for the next check.
             if !isAfterRepair { emit(.repairDNS(task)) }
         case .otherTTL(let details): note(otherTTL: details, of: task, state, isAfterRepair: isAfterRepair)
         case .untouchable(let details, let mayBeAdopted):
@@ -55,12 +55,12 @@ extension Recovery {
         }
     }
 
-    /// Whether records of the group were seen to lead elsewhere, and not seen right since.
+    /// Whether the group's records were seen to point elsewhere, and have not been seen correct since.
     func isAstray(_ group: DNSGroupID, of application: ApplicationID) -> Bool {
         [.repairing, .unmanaged].contains { cluster.hasReported(.dns($0), about: .dns(group, application)) }
     }
 
-    /// Customers are served, so a repair causes no page. A server that does not accept the TTL does, and is then left alone.
+    /// Customers are served, so a repair does not page. If the server rejects the TTL, that pages, and repairs stop.
     private mutating func note(
         otherTTL details: [String],
         of task: DNSTask,
@@ -95,7 +95,7 @@ extension Recovery {
     /// The state after a runbook that ended before its `activate`, and the next command.
     func neverActivated(_ state: ApplicationState) -> [String] {
         let (application, assignment) = (state.plan.application, state.assignment)
-        // A database that the move has fenced can be promoted again only when it has followed another.
+        // A database that the move fenced can be promoted again only after it has rejoined as a standby.
         let elsewhere = state.plan.targets(from: assignment.region).first {
             databasesWithoutSource(in: $0, state).isEmpty
         }
@@ -121,8 +121,8 @@ extension Recovery {
         raise(subject, title(of: fault, in: task), details: details + advice, facts: [.dns(fault)])
     }
 
-    /// Ends everything open about a group of records that the new plan no longer has. If the plan gives a group new values, that was
-    /// intended, and the change of DNS causes no page.
+    /// Resolves the incidents of DNS groups that the new plan removes. If the plan gives a group new values, the
+    /// resulting drift is intended and does not page.
     mutating func forgetDNS(of older: Plan, replacedBy plan: Plan) {
         let application = plan.application
         for group in plan.dns where older.dnsGroup(group.id).map({ $0 != group }) ?? false {
@@ -207,7 +207,8 @@ extension Recovery {
 }
 
 extension ExecutionState {
-    /// The step that was to change the group and failed, or is to be tried again. What it would write, an adoption writes.
+    /// The step that should have changed the group and has failed or awaits a retry. An adoption writes the same
+    /// records.
     fileprivate func stepAwaitingChange(of group: DNSGroupID) -> StepID? {
         guard phase == .forward else { return nil }
         return steps.first { progress in
@@ -224,7 +225,7 @@ extension ExecutionState {
     fileprivate func awaitsChange(of group: DNSGroupID) -> Bool { stepAwaitingChange(of: group) != nil }
 }
 
-/// When each group of records was last looked at, and where an answer was lost.
+/// When each DNS group is next checked, and which checks got no response.
 struct DNSWatch: Sendable {
     struct Key: Hashable, Comparable {
         var application: ApplicationID
@@ -236,12 +237,13 @@ struct DNSWatch: Sendable {
     }
 
     private var due: [Key: Instant] = [:]
-    /// Where an answer was lost since the records were last as wanted.
+    /// Groups with an unanswered query since their records were last correct.
     private var unanswered: Set<Key> = []
-    /// Groups whose records are about to change because of a person's order.
+    /// Groups whose records are about to change because of an operator's command.
     private var declared: Set<Key> = []
 
-    /// Whether an answer was lost before, since the records were last correct: a single one causes no page.
+    /// Returns whether a query had already gone unanswered since the records were last correct: a single one does not
+    /// page.
     mutating func noteLostAnswer(_ key: Key) -> Bool { !unanswered.insert(key).inserted }
 
     mutating func noteAsWanted(_ key: Key) {
@@ -251,10 +253,10 @@ struct DNSWatch: Sendable {
 
     mutating func noteDeclared(_ key: Key) { declared.insert(key) }
 
-    /// Whether a difference needs no page, because a person has caused it.
+    /// Whether a difference needs no page, because an operator has caused it.
     func isExpected(_ key: Key) -> Bool { declared.contains(key) }
 
-    /// When anything is looked at next, if it may be then.
+    /// When each group is next due for a check.
     var dues: [Instant] { Array(due.values) }
 
     mutating func isDue(_ key: Key, at now: Instant) -> Bool {
@@ -263,11 +265,11 @@ struct DNSWatch: Sendable {
         return true
     }
 
-    /// Often enough to see a stray edit before most caches do, and a trifle for the name server.
+    /// Often enough to catch a stray edit before most caches do, and negligible load for the name server.
     private static let interval = Duration.seconds(10)
 }
 
-/// How a group of records stands against the committed epoch.
+/// How a group of records compares with the committed epoch.
 package enum DNSObservation: Hashable, Sendable {
     case asWanted
     /// They differ, and may be repaired under the committed epoch.
@@ -276,6 +278,6 @@ package enum DNSObservation: Hashable, Sendable {
     case otherTTL([String])
     /// It may not be touched: a token is missing, foreign or not older.
     case untouchable([String], mayBeAdopted: Bool)
-    /// The primary could not be asked.
+    /// The primary could not be queried.
     case unseen(String)
 }

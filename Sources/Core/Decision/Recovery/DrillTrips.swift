@@ -1,12 +1,12 @@
 import Domain
 import Runbook
 
-// Drills that move the application: a planned switchover and a failback that Holdfast orders by itself. They pass the same gates, votes
-// and fences as those of people, and override nothing (safety contract, 3.1 and 3.2; failure F14).
+// Drills that move the application: a planned switchover and a failback that Holdfast starts itself. They pass the same
+// gates, votes and fences as an operator's, and override nothing (safety contract, 3.1 and 3.2; failure F14).
 extension Recovery {
-    // MARK: Away
+    // MARK: Switchover
 
-    /// - Returns: whether it has begun; if not, what denies it may end at any time.
+    /// - Returns: whether the drill has begun; if not, the denial may clear at any time.
     mutating func beginTrip(for drill: Drill, of state: ApplicationState) -> Bool {
         let order = Attribution(by: Self.planner, reason: "drill \(drill.id)", drill: drill.id)
         let intent = Intent(application: state.plan.application, cause: .switchover(order))
@@ -19,10 +19,10 @@ extension Recovery {
         return true
     }
 
-    /// The name in the journal behind moves that only the plan asks for.
+    /// The author in the journal of moves that only the plan requests.
     private static var planner: OperatorName { "holdfast" }
 
-    /// A person may leave a region that is not well; a drill leaves only home, and only in peace.
+    /// An operator may leave an unhealthy region; a drill leaves only the home region, and only while it is healthy.
     func drillDenial(to cause: FailoverCause, _ state: ApplicationState) -> [Denial] {
         guard case .switchover(let order) = cause, order.drill != nil else { return [] }
         let (region, application) = (state.assignment.region, state.plan.application)
@@ -44,7 +44,7 @@ extension Recovery {
         }
     }
 
-    /// People may go on preparing a move that is denied for the moment. A drill ends, before anything has moved.
+    /// An operator may keep preparing a move that is temporarily denied. A drill is aborted before anything has moved.
     private mutating func reviewPreparation(_ open: Execution, of state: ApplicationState) {
         let header = open.state.header
         guard let cause = header.preparing, cause.drill != nil, !open.state.isAborting else { return }
@@ -55,10 +55,10 @@ extension Recovery {
         advance(open.id, .abortRequested(by: nil, reason: "denied: \(denials.joined(separator: "; "))"))
     }
 
-    // MARK: Home
+    // MARK: Failback
 
-    /// Orders the move home when the other region has served long enough, or is not well. If that fails altogether, the plan's
-    /// scenarios and people decide, as in every failure.
+    /// Starts the failback when the other region has served long enough, or is degraded. If that region fails
+    /// completely, the plan's scenarios and operators decide, as in any failure.
     private mutating func reviewTrip(of state: ApplicationState) {
         let application = state.plan.application
         guard let trip = state.trip, let due = state.tripEndsAt, due <= now.wall, let home = state.plan.home,
@@ -72,7 +72,7 @@ extension Recovery {
             return
         }
         lookAgain()
-        // Trouble makes it due at once, but not before the move there has ended.
+        // A fault makes the failback due at once, but not before the switchover has ended.
         let wantedSince = [due, cluster.presentMove(of: state)?.state.endedAt, state.lossSince].compactMap(\.self).max()
         guard now.wall >= (wantedSince ?? due) + Self.patience, !denials.contains(where: { $0.gate == .freeze }),
             let execution = state.drills[trip.drill]?.last?.execution
@@ -85,12 +85,12 @@ extension Recovery {
         )
     }
 
-    /// A standby that has just been made takes a moment to catch up.
+    /// A newly created standby needs time to catch up.
     private static var patience: Duration { .seconds(300) }
 
-    // MARK: Telling people
+    // MARK: Notifications
 
-    /// What still comes in the drill that an execution is part of.
+    /// Describes what remains of the drill that an execution belongs to.
     func rest(ofDrillAfter execution: ExecutionHeader) -> [String] {
         guard execution.movingDrill != nil, let state = cluster.applications[execution.application],
             let home = state.plan.home, let due = state.tripEndsAt
@@ -98,18 +98,18 @@ extension Recovery {
         return ["it moves back to \(home) \(due <= now.wall ? "as soon as all is well there" : "at \(due.text)")"]
     }
 
-    /// People have heard that the application moves for a drill, and back. Now something else has moved it.
+    /// Notifies operators, who expect the drill to move the application and back, that something else has ended it.
     ///
     /// - Parameters:
-    ///   - before: its state until then.
-    ///   - reason: what that was.
+    ///   - before: the application's previous state.
+    ///   - reason: what ended the drill.
     mutating func tellOfEndedTrip(of before: ApplicationState, because reason: String) {
         let application = before.plan.application
         guard let drill = before.trip?.drill, cluster.applications[application]?.trip == nil else { return }
         tellOfCutShort(drill, of: application, because: reason, to: alerting.channels(for: application))
     }
 
-    /// The application is home again: the trouble of earlier drills is over.
+    /// The application is back in its home region, which resolves the incident of earlier runs.
     mutating func settleDrill(endedBy execution: ExecutionHeader) {
         guard let drill = execution.movingDrill, cluster.applications[execution.application]?.trip == nil else {
             return
@@ -119,7 +119,7 @@ extension Recovery {
 
     // MARK: Approval
 
-    /// Asks a day before a drill may begin, and takes the question back when that time is over.
+    /// Asks for approval a day before a drill may begin, and withdraws the question when its window has passed.
     mutating func reviewApprovals(of planned: [Recovery.PlannedDrill]) {
         let wanted = planned.filter {
             cluster.applications[$0.application]?.trip?.drill != $0.drill.id && $0.isToBeApproved(at: now.wall)
@@ -136,7 +136,8 @@ extension Recovery {
         }
     }
 
-    /// People are told, and not woken. While something is wrong, they have more important things to read.
+    /// Sends a note, not a page, and only while all is well: during an incident operators have more important things to
+    /// read.
     private mutating func ask(about planned: Recovery.PlannedDrill) {
         let (application, drill) = (planned.application, planned.drill.id)
         guard let state = cluster.applications[application], let opening = planned.opening(at: now.wall),
@@ -166,7 +167,7 @@ extension Recovery {
 }
 
 extension ApplicationState {
-    /// From when on a drill's move home is wanted; `nil` while none is, and where people or the plan's scenarios decide.
+    /// When a drill's failback is due; `nil` while there is none, or if operators or the plan's scenarios decide.
     fileprivate var tripEndsAt: Timestamp? {
         guard let trip, case .away(let until) = trip.stage, assignment.isActivated else { return nil }
         let pause = trip.pausesUntil ?? Timestamp(milliseconds: .min)
@@ -178,14 +179,14 @@ extension ApplicationState {
     }
 }
 
-// When time alone changes something about these drills, and what people see of them.
+// The deadlines of these drills, and their denials for display.
 extension Recovery {
-    /// How long before a drill people are asked.
+    /// How long before a drill operators are asked.
     static var noticeOfDrills: Duration { .day }
 
     var tripDues: [Timestamp] { cluster.applications.values.compactMap(\.tripEndsAt) }
 
-    /// Everything that keeps it from beginning, but for its time.
+    /// Everything that keeps the drill from beginning, except its schedule.
     func denials(of planned: PlannedDrill, _ state: ApplicationState, at now: Moment) -> [String] {
         let denials = denials(ofDrilling: state, at: now)
         guard denials.isEmpty, isLeader, state.plan.movingScenario(of: planned.drill.id) != nil else {
@@ -210,13 +211,13 @@ extension AskedQuestion {
 }
 
 extension Recovery.PlannedDrill {
-    /// Whether people should be asked, or have been and have not answered.
+    /// Whether operators should be asked, or have been and have not answered.
     fileprivate func isToBeApproved(at now: Timestamp) -> Bool {
         guard asksPeople, !isApproved(at: now), let opening = opening(at: now) else { return false }
         return opening.lowerBound <= now + Recovery.noticeOfDrills
     }
 
-    /// When its calendar opens or closes, and when people are asked.
+    /// When its window opens and closes, and when approval is requested.
     func calendarDues(at now: Timestamp, after last: Timestamp?) -> [Timestamp] {
         guard drill.hasCalendar || asksPeople, let opening = opening(at: now, after: last) else { return [] }
         return [
@@ -225,7 +226,7 @@ extension Recovery.PlannedDrill {
         ]
     }
 
-    /// With its calendar, if it has one.
+    /// The due time, adjusted to its calendar if it has one.
     func shownDueAt(at now: Timestamp) -> Timestamp {
         drill.hasCalendar ? opening(at: now)?.lowerBound ?? dueAt : dueAt
     }

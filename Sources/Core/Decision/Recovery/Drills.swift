@@ -2,8 +2,7 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// Drills: runbooks are tried while all is well, and every real recovery goes before them (safety contract, 3.2;
-// failure F14).
+// Drills exercise runbooks while all is well, and any real recovery preempts them (safety contract, 3.2; failure F14).
 extension Recovery {
     mutating func reviewDrills() {
         for execution in cluster.openExecutions where execution.state.header.kind == .drill {
@@ -23,7 +22,7 @@ extension Recovery {
 
     // MARK: Beginning
 
-    /// No more than one at a time: the next one keeps its distance.
+    /// Starts at most one drill; the next one waits for `Drill.distance`.
     private mutating func beginDue(among planned: [Recovery.PlannedDrill]) {
         let last = planned.lastBeginning
         let due = planned.filter { $0.isDue(at: now.wall, after: last) }.sorted { $0.dueAt < $1.dueAt }
@@ -55,7 +54,7 @@ extension Recovery {
         )
     }
 
-    /// A person wants one now. It needs the same peace as any other.
+    /// Starts a drill at an operator's request, under the same preconditions as a scheduled one.
     mutating func drill(
         _ id: DrillID,
         of application: ApplicationID,
@@ -90,14 +89,14 @@ extension Recovery {
 
     // MARK: Ending
 
-    /// Ends the drill that is open, if there is one, and waits for no answer of what it has under way.
+    /// Aborts the open drill, if any, without waiting for its running steps.
     mutating func endDrill(of application: ApplicationID, because reason: String) {
         guard let drill = cluster.openDrill(of: application) else { return }
         advance(drill.id, .preempted(reason: reason))
         hooks.forget(drill.id)
     }
 
-    /// A drill that was cut short proves nothing. Only people who have heard of it are told.
+    /// An aborted drill proves nothing. Only the channels that already know of it are notified.
     mutating func conclude(_ drill: DrillID, _ ending: ExecutionOutcome, of execution: Execution) {
         let application = execution.state.header.application
         let subject = IncidentSubject.drill(drill, application)
@@ -112,7 +111,7 @@ extension Recovery {
         }
     }
 
-    /// Where people were asked before it began, or read messages of its steps.
+    /// The channels that were asked for approval, or that its steps notified.
     private func channelsTold(ofDrill execution: Execution) -> [Channel] {
         let header = execution.state.header
         guard let plan = cluster.applications[header.application]?.plan else { return [] }
@@ -137,7 +136,7 @@ extension Recovery {
 
     // MARK: Overdue
 
-    /// Paged once, and not at all if the drill has failed: people know of that already.
+    /// Paged once, and not at all if the drill has failed: operators know of that already.
     private mutating func pageAboutOverdue(_ planned: Recovery.PlannedDrill) {
         let subject = IncidentSubject.drill(planned.drill.id, planned.application)
         guard cluster.openIncident(about: subject) == nil,
@@ -154,7 +153,7 @@ extension Recovery {
         )
     }
 
-    /// A plan that no longer asks for a drill ends what is open about it.
+    /// Aborts the drills that the new plan removes, and resolves their incidents.
     mutating func forgetDrills(of older: Plan, replacedBy plan: Plan) {
         for drill in older.drills where plan.drill(drill.id) == nil {
             if cluster.openDrill(of: plan.application)?.state.header.drill == drill.id {
@@ -165,16 +164,16 @@ extension Recovery {
     }
 }
 
-// When they are due, and what keeps one from beginning.
+// When drills are due, and what blocks them.
 extension Recovery {
-    /// A drill of one application, with what the journal tells of it.
+    /// A drill of one application, with its history from the journal.
     struct PlannedDrill {
         var application: ApplicationID
         var drill: Drill
         var history: DrillHistory
         /// How long it takes at most; 0 where it moves nothing, because then it can end at any time.
         var length: Duration
-        /// Whether people are asked before it begins.
+        /// Whether operators are asked before it begins.
         var asksPeople: Bool
 
         var dueAt: Timestamp { history.dueAt(drill) }
@@ -198,14 +197,14 @@ extension Recovery {
             return opening(at: now, after: last).map { $0.lowerBound <= now } ?? false
         }
 
-        /// An approval is for the one span of time that came next.
+        /// An approval is valid only for the window that follows it.
         func isApproved(at now: Timestamp) -> Bool {
             guard let approvedAt = history.approvedAt, let opening = opening(at: approvedAt) else { return false }
             return now <= opening.upperBound
         }
     }
 
-    /// All there are, by application and in the order of their plans.
+    /// All drills, by application and in plan order.
     var plannedDrills: [PlannedDrill] {
         cluster.applications.values.flatMap { state in
             state.plan.drills.compactMap { drill in
@@ -230,11 +229,11 @@ extension Recovery {
         let dues = planned.flatMap { drill in
             [drill.mayBeginAt(after: last), drill.overdueAt] + drill.calendarDues(at: now.wall, after: last)
         }
-        // A trip that is to end at once has the earliest time there is, from which nothing can be subtracted.
+        // A trip that must end at once has the minimum timestamp, on which subtraction would overflow.
         return (dues + tripDues).filter { $0 > now.wall }.map { now.instant + ($0 - now.wall) }
     }
 
-    // MARK: Peace
+    // MARK: Preconditions
 
     /// The reason to end a running drill; `nil` while nothing is wrong.
     func trouble(of state: ApplicationState, at now: Moment) -> String? {
@@ -260,7 +259,7 @@ extension Recovery {
         return [trip, move, execution].compactMap { $0 } + doubts + incidents
     }
 
-    /// Why a region is not surely healthy: the drill may need any that serves, and so may a recovery in a moment.
+    /// Why a region is not known to be healthy: the drill, or an imminent recovery, may need any region that can serve.
     private func doubt(about region: RegionID, _ state: ApplicationState) -> String? {
         switch monitoring.commonVerdict(on: region, of: state) {
         case .agreed(.healthy):
@@ -271,7 +270,7 @@ extension Recovery {
         }
     }
 
-    // MARK: For people
+    // MARK: Views
 
     func drillViews(at now: Moment) -> [DrillView] {
         plannedDrills.compactMap { planned in
@@ -322,7 +321,7 @@ extension Incident {
 }
 
 extension IncidentSubject {
-    /// Whether people have more important things to do than to hear of a drill, or a load more might be one too many.
+    /// Whether operators have more important things to do than follow a drill, or its extra load could be too much.
     fileprivate var endsPeace: Bool {
         switch self {
         case .region, .verdict, .dns, .execution, .leases, .guardians, .fence, .restored, .verdicts, .quorum,

@@ -2,14 +2,14 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// Operators' words on executions and questions.
+// Operator commands on executions and questions.
 extension Recovery {
     mutating func steer(_ command: OperatorCommand, for request: RequestNumber, by name: OperatorName) {
         guard let (id, event) = command.executionOrder(by: name), var execution = cluster.executions[id] else {
             return answer(request, .usage, "there is no such execution")
         }
         let before = execution.state
-        // It may have succeeded by itself while the person typed.
+        // The step may have succeeded while the operator was typing.
         if case .retryRequested(let step, _, _) = event, before.hasSucceeded(step) {
             return answer(request, .done, "step \(step) has succeeded already")
         }
@@ -24,7 +24,7 @@ extension Recovery {
         answer(request, .done, "execution \(id) has received the order\(consequence(of: command, for: before.header))")
     }
 
-    /// What a person may not expect of an order.
+    /// A consequence of the command that the operator may not expect.
     private func consequence(of command: OperatorCommand, for header: ExecutionHeader) -> String {
         guard let state = cluster.applications[header.application], state.assignment.epoch == header.epoch
         else {
@@ -89,9 +89,9 @@ extension OperatorCommand {
     }
 }
 
-// A server and the one that takes its place in the same region are under the same lease. Only the fence of the old
-// server keeps both from taking writes at once, now or when its host is back. Where a person skips that fence, the old
-// server's agent must get no lease any more (rule S1).
+// A server and its replacement in the same region are under the same lease. Only the old server's fence keeps both from
+// taking writes at once, now or when its host returns. If an operator skips that fence, the old server's agent must get
+// no more leases (rule S1).
 extension Recovery {
     /// Why a step may not be skipped yet, if it is such a fence.
     private func danger(ofSkipping step: StepID, of state: ExecutionState) -> String? {
@@ -135,7 +135,7 @@ extension Recovery {
             """
     }
 
-    /// A lease takes a majority: who stopped by plan may have left the guardian a longer grant.
+    /// A lease needs a majority, and a controller that shut down gracefully may have left the holder a longer grant.
     fileprivate func longestHold(of plan: Plan) -> Duration {
         let isLeftNothing = snapshot.controllerSet.isMajority { context.isThere($0) && snapshot.handOvers[$0] == nil }
         return isLeftNothing

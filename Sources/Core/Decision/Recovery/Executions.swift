@@ -6,7 +6,7 @@ struct ExecutionWakes: Sendable {
     fileprivate(set) var wakes: [ExecutionID: Instant] = [:]
 }
 
-// Executions: starting them, telling them what happened, and dealing out what they order.
+// Executions: starting them, feeding them events, and dispatching their effects.
 extension Recovery {
     @discardableResult
     mutating func start(
@@ -45,7 +45,7 @@ extension Recovery {
         return header.id
     }
 
-    // MARK: Going on
+    // MARK: Advancing
 
     mutating func advance(_ id: ExecutionID, _ event: Execution.Event) {
         guard isLeader, var execution = cluster.executions[id], execution.ending == nil else { return }
@@ -54,7 +54,7 @@ extension Recovery {
         adopt(execution, outcome)
     }
 
-    /// What agents are and say now.
+    /// Refreshes the execution's view of the agents and of refused writes.
     func notePresent(of execution: inout Execution) {
         let header = execution.state.header
         execution.hookAgents = hookAgents(for: header.application)
@@ -145,7 +145,7 @@ extension Recovery {
         }
     }
 
-    /// What a move lacked that did all its steps is there.
+    /// Resolves the incidents of moves that completed every step and lacked only working writes.
     mutating func settleMovesWithoutWrites(of application: ApplicationID, to region: RegionID) {
         for subject in cluster.openIncidents.map(\.subject) {
             guard case .execution(let id, application) = subject, let move = cluster.executions[id]?.state,
@@ -155,8 +155,8 @@ extension Recovery {
         }
     }
 
-    /// It and those before it whose unfinished work is over with it: those of the same runbook in the same region, and for a move all
-    /// other moves.
+    /// The executions whose unfinished work this one completes: itself, those of the same scenario and target, and for
+    /// a move all other moves.
     private func executions(alike header: ExecutionHeader) -> [ExecutionID] {
         cluster.executions.values.map(\.state.header)
             .filter {

@@ -1,7 +1,7 @@
 import Domain
 import Runbook
 
-// Hooks as steps: choosing an agent, and finding out what became of an order.
+// Hook steps: choosing an agent, and finding out the outcome of a request.
 extension Recovery {
     mutating func performHook(_ order: StepRequest) {
         guard let hook = hookOrder(order, purpose: .run) else {
@@ -18,7 +18,7 @@ extension Recovery {
         emit(.send(.hookOrder(hook), to: agent))
     }
 
-    /// Only the agent that received the order knows its outcome: the journal names that agent.
+    /// Only the agent that received the request knows its outcome: the journal names that agent.
     mutating func inspectHook(_ order: StepRequest) {
         guard let hook = hookOrder(order, purpose: .inspect) else {
             return refuse(order, "the step does not name all that it takes to run it")
@@ -32,8 +32,8 @@ extension Recovery {
         if monitoring.agents[agent]?.isConnected == true { emit(.send(.hookOrder(hook), to: agent)) }
     }
 
-    /// An agent whose connection was cut is back within this time. Shorter than an execution's own patience with a look, so
-    /// that it hears who is gone.
+    /// A disconnected agent is back within this time. Shorter than an execution's own inspection timeout, so that the
+    /// execution learns which agent is gone.
     private static var inspectionPatience: Duration { .seconds(10) }
 
     mutating func hear(_ status: HookStatus, from agent: AgentID) {
@@ -70,8 +70,8 @@ extension Recovery {
         return "\(agent) has lost its record of hooks since it received the order, so the outcome is unknown"
     }
 
-    /// An agent that has come back is asked again about its orders. The questions wait for the commit, as the orders do: an agent
-    /// that does not have an order yet would say that nothing was done.
+    /// Asks a reconnected agent again about its hook requests. Like the requests, the queries wait for the commit: an
+    /// agent that has not received a request yet would answer that nothing was done.
     mutating func askAgainAboutHooks(of agent: AgentID) {
         guard isLeader else { return }
         for order in hooks.orders(of: agent) {
@@ -133,7 +133,7 @@ extension Recovery {
         let agents = monitoring.agents(of: plan).filter {
             !$0.isDrained && ($0.isConnected || $0.isExpected(at: now.instant))
         }
-        // The first that has a hook runs it, and the hosts of another application may have one of the same name.
+        // The first agent that has a hook runs it, and another application's hosts may have a hook of the same name.
         let isForOthers = { (agent: AgentView) in !agent.guarded.isEmpty && !agent.guarded.contains(application) }
         return (agents.filter { !isForOthers($0) } + agents.filter(isForOthers)).map { agent in
             HookAgent(
@@ -153,7 +153,7 @@ extension StepRequest {
         var environment = ["source": source.rawValue, "target": target.rawValue, "kind": kind.rawValue]
         environment["started_at"] = startedAt?.description
         if isCompensation { environment["undoing"] = "true" }
-        // Variables are in capitals, so a parameter takes the place of a name that differs in case only.
+        // Variable names are upper-cased, so a parameter overrides a name that differs only in case.
         let own = action.hookParameters
         let taken = Set(own.keys.map { $0.lowercased() })
         return environment.filter { !taken.contains($0.key) }.merging(own) { $1 }
@@ -169,7 +169,7 @@ extension HookRequest {
 }
 
 extension HookStatus.State {
-    /// The result of a try, as this status shows it.
+    /// The result of an attempt, as this status shows it.
     fileprivate func tryResult(on agent: AgentID) -> Execution.TryResult {
         switch self {
         // The agent was asked because it had come back. If a hook outlives its agent, its end is never reported.
@@ -184,9 +184,9 @@ extension HookStatus.State {
     }
 }
 
-/// Which agent was given which hook order, and the inspections that wait for agents' answers.
+/// Which agent received which hook request, and the inspections that await agents' answers.
 struct HookDispatcher: Sendable {
-    /// The question to an agent what became of its order.
+    /// A query to an agent about the outcome of a request.
     struct Inspection: Sendable {
         var order: StepRequest
         var agent: AgentID

@@ -2,9 +2,9 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// Moves that people order, and their dry runs. They pass the same gates as those that a scenario starts.
+// Moves that operators request, and their dry runs. They pass the same gates as those that a scenario starts.
 extension Recovery {
-    /// Moves an application for a person. With a `drill`, that is what the person begins.
+    /// Moves an application at an operator's request. With `drill`, the move starts that drill.
     mutating func move(
         _ order: MoveRequest,
         of drill: DrillID? = nil,
@@ -47,7 +47,7 @@ extension Recovery {
         answer(request, .done, "moving \(order.application) to \(chosen)\(needless)", body: .move(view))
     }
 
-    /// When a target that has healed may be healthy; nothing where that is not in sight.
+    /// Says when a recovering target may count as healthy; empty if it is not recovering.
     private func remark(onHealing target: RegionID?, _ state: ApplicationState) -> String {
         guard let target, let suspected = monitoring.suspected(target, of: state), suspected.verdict == .healthy else {
             return ""
@@ -65,7 +65,7 @@ extension Recovery {
         return ["\(source) is healthy: holdfast switchover \(order.application) would wait for its last writes"]
     }
 
-    /// What does not deny the move, for a person who may have another way.
+    /// Warnings that do not deny the move, for an operator who may have an alternative.
     private func warnings(ofObstaclesTo cause: FailoverCause, _ state: ApplicationState, to target: RegionID)
         -> [String]
     {
@@ -86,7 +86,7 @@ extension Recovery {
         return (nil, open(intent, to: target))
     }
 
-    /// Runs the runbook again of a move that ended before it activated the application. The epoch has moved already.
+    /// Reruns the runbook of a move that ended before it activated the application. The epoch has already moved.
     private mutating func finish(
         _ move: ExecutionHeader,
         _ state: ApplicationState,
@@ -111,7 +111,7 @@ extension Recovery {
             )
         }
         var view = moveView(order, order.cause(by: name), state, region, [])
-        // Programs of operators follow the execution that comes after this epoch.
+        // Clients follow the execution that comes after this epoch.
         (view.source, view.epoch) = (move.source, Epoch(state.assignment.epoch.rawValue - 1))
         // The region is fenced, and what was lost is lost.
         (view.steps, view.stepsBeforeFence) = (scenario.runbook.map(\.id), nil)

@@ -2,8 +2,8 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// Scenarios that move nothing, when a person orders them: customers may see trouble before any check does. They pass the same gates as
-// those that a verdict starts, but for the approval (safety contract, 3.2).
+// In-place scenarios that an operator runs: customers may see a problem before any check does. They pass the same gates
+// as those that a verdict starts, except for approval (safety contract, 3.2).
 extension Recovery {
     mutating func run(
         _ id: ScenarioID,
@@ -57,7 +57,8 @@ extension Recovery {
         answer(request, .done, "\(id) runs in \(region) as \(execution.id)", body: body)
     }
 
-    /// Checks may show trouble only minutes after a person has repaired it. A second rollback would go back one release too far.
+    /// Checks may show a fault minutes after an operator has repaired it. A second rollback would go back one release
+    /// too far.
     func wasJustOrdered(_ scenario: Scenario, _ state: ApplicationState) -> Bool {
         guard !scenario.movesRegion else { return false }
         return cluster.executions.values.contains { execution in

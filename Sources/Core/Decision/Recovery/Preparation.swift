@@ -1,8 +1,8 @@
 import Domain
 import Runbook
 
-// Planned moves: what can be prepared in the target is done before the old region is fenced, so that its failure costs no write.
-// Until then nothing is proposed, and the preparation acts under the present epoch only.
+// Planned moves: what can be prepared in the target is done before the old region is fenced, so that its failure costs
+// no write. Until then nothing is proposed, and the preparation acts under the current epoch only.
 extension Recovery {
     /// Begins the steps that a move runs before the fence.
     ///
@@ -24,7 +24,8 @@ extension Recovery {
         )
     }
 
-    /// When all is prepared, the gates are looked at again. The end of the preparation and the proposal are one transaction.
+    /// When all is prepared, the gates are re-evaluated. The end of the preparation and the proposal are one
+    /// transaction.
     mutating func reviewPreparation(of state: ApplicationState) {
         let application = state.plan.application
         guard let preparation = cluster.openRecovery(of: application), preparation.state.isPrepared,
@@ -40,7 +41,7 @@ extension Recovery {
             let reasons = denials.map(\.description).joined(separator: "; ")
             advance(preparation.id, .gatesSeen(denial: "denied: \(reasons)"))
         } else {
-            // What denies it may only be unheard of yet.
+            // The denial may only be due to reports that have not arrived yet.
             lookAgain()
         }
     }
@@ -51,12 +52,12 @@ extension Recovery {
         return ["\(header.application) is still active in \(header.source): nothing was fenced"]
     }
 
-    /// One that came to nothing leaves nothing to repair: people are told, and not woken.
+    /// A failed preparation leaves nothing to repair, so operators get a note, not a page.
     mutating func conclude(preparation: Execution, _ ending: ExecutionOutcome) {
         let header = preparation.state.header
         settle(.execution(header.id, header.application), "\(header.id) has ended")
         switch ending {
-        // The news is the end of the move.
+        // The notification follows at the end of the move.
         case .succeeded, .succeededWithFailures: break
         case .failed, .compensated, .aborted:
             notifyAbout(
@@ -87,7 +88,7 @@ extension ApplicationState {
 }
 
 extension FailoverCause {
-    /// The command that orders a planned move with all that its person accepted; `nil` for other causes.
+    /// The command that repeats a planned move with all of its operator's overrides; `nil` for other causes.
     fileprivate func command(toMove application: ApplicationID, to target: RegionID) -> String? {
         let name: String
         switch self {

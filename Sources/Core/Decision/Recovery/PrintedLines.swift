@@ -1,9 +1,10 @@
 import Domain
 import OperatorAPI
 
-/// The latest output of hooks, for people who follow an execution.
+/// The latest output of hooks, for operators who follow an execution.
 ///
-/// This process alone has all of it. The end of what each try printed is also in the journal, with the end of the step.
+/// This process alone has all of it. The tail of each attempt's output is also in the journal, with the end of the
+/// step.
 struct PrintedLines: Sendable {
     private struct Roll {
         var lines: [OutputLine]
@@ -19,7 +20,7 @@ struct PrintedLines: Sendable {
         add(output.text.split(separator: "\n").map(String.init), of: output.key, after: kept)
     }
 
-    /// Adds the lines that never came: another controller got them, or they were too many.
+    /// Adds the lines that were not streamed: another controller got them, or there were too many.
     mutating func add(_ status: HookStatus, after kept: [OutputLine]) {
         let last = lines(of: status.key).last
         // Of a hook that still runs, the next lines are on their way.
@@ -53,7 +54,7 @@ struct PrintedLines: Sendable {
         rolls[key.execution]?.lines.filter { $0.step == key.step && $0.attempt == key.attempt } ?? []
     }
 
-    /// The record of the end of a try together with what its hook printed last; any other record as it is.
+    /// Adds the hook's output tail to a `stepEnded` record; returns any other record unchanged.
     func complete(_ event: JournalEvent) -> JournalEvent {
         guard case .execution(.stepEnded(let id, let step, let attempt, let isCompensation, let result, nil)) = event
         else { return event }

@@ -61,7 +61,7 @@ extension Recovery {
         return true
     }
 
-    /// The gates are looked at again while a proposal is open, at the last just before the commit.
+    /// The gates are re-evaluated while a proposal is open, for the last time just before the commit.
     private func denials(of proposal: Proposal, _ state: ApplicationState) -> [String] {
         let intent = Intent(
             application: proposal.application,
@@ -129,7 +129,7 @@ extension Recovery {
         )
     }
 
-    /// People who ordered a move were told before.
+    /// For automatic moves only: an operator who requested a move saw the loss beforehand.
     private mutating func notifyOfLoss(_ loss: LossEstimate?, by proposal: Proposal) {
         let subject = IncidentSubject.region(proposal.source, proposal.application)
         guard let incident = cluster.openIncident(about: subject) else { return }

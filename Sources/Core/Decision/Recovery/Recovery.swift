@@ -1,7 +1,7 @@
 import Domain
 import Runbook
 
-/// What is done, by the leader: triggers, gates, proposals, executions, hooks, DNS and drills.
+/// The layer that acts, on the leader only: triggers, gates, proposals, executions, hooks, DNS and drills.
 struct Recovery: Layer {
     enum Event {
         case electionWon
@@ -13,7 +13,7 @@ struct Recovery: Layer {
         case stepInspected(HookKey, Execution.Inspection)
         case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
         case dnsAdopted(RequestNumber, by: OperatorName, DNSAdoption, failure: String?)
-        /// The journal has the present verdicts: what may move is moved.
+        /// The journal has the current verdicts, so failovers and drills can be reviewed.
         case verdictsRecorded
         case leaderTicked
     }
@@ -86,7 +86,7 @@ struct Recovery: Layer {
     }
 
     private mutating func review() {
-        // It writes records that a member which waits for its upgrade could not read.
+        // This writes records that a member which is not upgraded yet could not read.
         if context.olderMember == nil { watchObstacles() }
         wakeExecutions()
         watchHooks()
@@ -94,7 +94,7 @@ struct Recovery: Layer {
         thaw()
     }
 
-    /// When time alone may next let a review come to something; now, while wall clocks, votes or people are waited for.
+    /// When the next review is due without any event; now, while waiting for wall clocks, votes or operators.
     var nextDue: Instant {
         guard isLeader else { return latestDue }
         let waits = cluster.applications.values.contains { state in
@@ -108,7 +108,7 @@ struct Recovery: Layer {
         return first(of: steps + dnsWatch.dues + drillDues(at: now) + [obstacleWatch.dueAt])
     }
 
-    /// Ends freezes whose time is over.
+    /// Lifts expired freezes.
     private mutating func thaw() {
         let scopes = [nil] + cluster.applications.keys.map(Optional.some)
         for scope in scopes {
@@ -120,7 +120,7 @@ struct Recovery: Layer {
     }
 }
 
-// All that a recovery may ask of ``Alerting``.
+// The calls that this layer may make into ``Alerting``.
 extension Recovery {
     mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String], facts: [IncidentFact] = []) {
         alerting.raise(subject, title, details: details, facts: facts)

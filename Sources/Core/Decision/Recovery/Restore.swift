@@ -1,7 +1,7 @@
 import Domain
 
-// After a restore nothing is done for an application until a person has declared where it is active
-// (safety contract, 3.1 rule 8).
+// After a restore nothing is done for an application until an operator has declared where it is active (safety
+// contract, 3.1 rule 8).
 extension Recovery {
     /// Executions that were open in the backup are not continued: it is unknown how far they got.
     mutating func endExecutionsOfEarlierLife() {
@@ -85,13 +85,13 @@ extension Recovery {
         )
     }
 
-    /// The last grants that were left to guardians after the backup are unknown.
+    /// The hand-over grants issued after the backup are unknown.
     private func longestWait(of state: ApplicationState) -> Duration {
         max(context.registration.longestTerms.longestHold, state.plan.detection.handOver.longestHold)
     }
 
-    /// The controllers vote on the answer like on a move: a vote confirms that all grants of the controller's processes from before
-    /// the restore have ended (rule 6), and a majority confirms it for every guardian.
+    /// The controllers vote on the answer like on a move: a vote confirms that all grants of the controller's processes
+    /// from before the restore have ended (rule 6), and a majority confirms it for every lease holder.
     private mutating func declare(
         _ state: ApplicationState,
         _ region: RegionID,

@@ -3,8 +3,9 @@ import Runbook
 
 /// A failover to a database that is a primary already, or a fenced one, because the active region's database is lost.
 ///
-/// It is the way out of a move whose target died before the old primary had rejoined. Only an operator orders it, with the override
-/// `old-primary`. It is proposed, voted on and committed like every failover, so rule S1 holds whatever the lost region does.
+/// It is the way out of a move whose target died before the old primary had rejoined. Only an operator requests it,
+/// with the override `old-primary`. It is proposed, voted on and committed like every failover, so rule S1 holds
+/// whatever the lost region does.
 struct Rollback: Hashable, Sendable {
     var application: ApplicationID
     /// The region that is given up.
@@ -12,7 +13,8 @@ struct Rollback: Hashable, Sendable {
     var target: RegionID
     /// `nil` if it is unknown.
     var loss: LossEstimate?
-    /// Clients can bypass the source's fence. The command does not override that: it is refused, and says what to make sure of.
+    /// Clients can bypass the source's fence. The command does not override that: it is refused, and says what to
+    /// verify.
     var hasFenceGap: Bool
 
     /// With all options that its loss needs.
@@ -126,7 +128,7 @@ extension Recovery {
         monitoring.agents.all(in: region) { $0.isHeard(within: state.plan.detection.silenceAfter, at: now.instant) }
     }
 
-    // MARK: What is lost
+    // MARK: Data loss
 
     /// All that can have been written since the application last left the region; `nil` if it has not served there.
     private func writesSinceLeaving(_ region: RegionID, _ state: ApplicationState) -> LossEstimate? {

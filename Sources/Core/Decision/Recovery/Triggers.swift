@@ -1,10 +1,10 @@
 import Domain
 
-/// What a leader remembers of the failovers that are wanted.
+/// The leader's state for triggered failovers.
 struct WantedMoves: Sendable {
-    /// Since when each application could be moved if no places were kept for others.
+    /// Since when each application could be moved if no slots were reserved for others.
     fileprivate(set) var since: [ApplicationID: Instant] = [:]
-    /// Why each application was held when this controller last looked.
+    /// Why each application was held at this controller's last review.
     fileprivate var denials: [ApplicationID: [Denial]] = [:]
 
     /// From now on a failover is wanted, unless it was already.
@@ -16,26 +16,26 @@ struct WantedMoves: Sendable {
     /// Why the failover is held. The journal keeps the reasons from when the hold began; these have the newest figures.
     func denials(of state: ApplicationState) -> [Denial] {
         guard !state.heldBy.isEmpty else { return [] }
-        // Under another verdict no gate is looked at any more, and what held it may be long over.
+        // Under another verdict the gates are no longer evaluated, and the recorded denials may be stale.
         if let verdict = state.verdicts[state.assignment.region],
             !state.plan.scenarios.contains(where: { $0.when.verdicts.contains(verdict) })
         {
             return verdict == .healthy ? [] : [Denial(.plan, state.adviceWithoutScenario(on: verdict))]
         }
         guard let latest = denials[state.plan.application] else { return state.heldBy }
-        // Then people have been asked.
+        // In that case operators have been asked for approval.
         return latest.map(\.gate) == [.mode] ? [] : latest
     }
 }
 
 // Triggers: from a verdict to the scenario that it starts, or to the reasons why that is held (safety contract, 3.2).
 extension Recovery {
-    /// Looks at all applications, those that go first by their priority first.
+    /// Reviews all applications in priority order.
     mutating func reviewFailovers() {
         for application in cluster.applicationsByPriority { reviewFailover(of: application) }
     }
 
-    /// Looks at one application and does the next thing that its state asks for.
+    /// Takes the next action that one application's state requires.
     private mutating func reviewFailover(of application: ApplicationID) {
         guard let state = cluster.applications[application], state.assignment.epoch > 0 else { return }
         if let proposal = state.openProposal {
@@ -45,7 +45,7 @@ extension Recovery {
             ask(whereActive: state)
         } else {
             reviewPreparation(of: state)
-            // The first that is triggered is the one that counts: two would deny and page in turns.
+            // Only the first triggered scenario counts: two would take turns at being denied and paging.
             for scenario in state.plan.scenarios where reviewTrigger(of: scenario, for: application) { return }
             moves.since[application] = nil
         }
@@ -109,7 +109,8 @@ extension Recovery {
             hasStood(scenario.when, on: region, of: state.plan.application, at: now.instant)
         else { return nil }
         let assessment = monitoring.assessment(of: region, for: state.plan.application)
-        // The verdict stands until recovery is certain; but what was kept waiting must not move a region that has healed since.
+        // The verdict stands until recovery is certain, but a delayed failover must not move a region that has since
+        // recovered.
         let isOver = assessment.map { $0.hasHealed && $0.verdict != verdict } ?? false
         let hasHealed = isOver && !isAloneInSeeingHealthy(region, state, at: now.instant)
         if hasHealed, !isPlanted(.healedRegionsAreMoved) { return nil }
@@ -132,7 +133,7 @@ extension Recovery {
         if let preparation = cluster.openRecovery(of: application), !preparation.state.isAborting {
             advance(preparation.id, .abortRequested(by: nil, reason: "\(scenario.id) goes first"))
         }
-        // What it has under way is stopped first.
+        // The preparation's running steps must stop first.
         guard cluster.openRecovery(of: application) == nil else { return }
         start(
             scenario,
@@ -209,8 +210,8 @@ extension Recovery {
         )
     }
 
-    /// Whether it has judged the region healthy for so long, alone, that the others will not follow: then a gate tells people why
-    /// nothing is moved.
+    /// Whether this controller alone has judged the region healthy for so long that the others will not follow. A gate
+    /// then reports why nothing is moved.
     fileprivate func isAloneInSeeingHealthy(_ region: RegionID, _ state: ApplicationState, at now: Instant) -> Bool {
         let pair = JudgedPair(application: state.plan.application, region: region)
         guard let judge = monitoring.verdicts.judges[pair], judge.proven == .healthy, let since = judge.standingSince
@@ -244,7 +245,7 @@ extension Recovery {
 }
 
 extension ApplicationState {
-    /// No scenario is repeated by itself for one trouble.
+    /// No scenario is repeated automatically within one incident.
     fileprivate func mayTry(_ scenario: ScenarioID, on verdict: Verdict) -> Bool {
         !attempted.contains(scenario) && !(verdict == .unreachable && askedToFence.contains(scenario))
     }

@@ -1,9 +1,9 @@
 import Domain
 import OperatorAPI
 
-/// Who may use the API, and which orders with a key were carried out.
+/// API tokens, and the idempotency keys of completed commands.
 package struct Access: Sendable {
-    /// By their digests. Those that have ended stay until they are removed, so that their holders learn what is wrong.
+    /// By digest. Expired tokens stay until they are removed, so that their holders get a precise error.
     private var tokens: [String: TokenView] = [:]
     /// The oldest first.
     private var orders: [(key: IdempotencyKey, answer: String)] = []
@@ -26,7 +26,7 @@ package struct Access: Sendable {
         }
     }
 
-    /// A backup does not know which were removed after it.
+    /// A backup does not know which tokens were revoked after it was taken.
     mutating func removeAllTokens() { tokens = [:] }
 
     private mutating func remove(_ name: TokenName) { tokens = tokens.filter { $0.value.name != name } }
@@ -44,12 +44,12 @@ extension Access {
     /// The one place where roles are checked: the command line, the console and the API all come here.
     ///
     /// - Parameters:
-    ///   - command: what is asked or ordered.
+    ///   - command: the query or command.
     ///   - name: from the certificate of the connection.
     ///   - role: from the same.
-    ///   - digest: of the token that was shown, if one was.
-    ///   - now: the time of day.
-    /// - Returns: in whose name it is done, or why not.
+    ///   - digest: of the token that was presented, if one was.
+    ///   - now: the wall-clock time.
+    /// - Returns: the name to record in the journal, or the refusal.
     package func admission(
         of command: OperatorCommand,
         by name: OperatorName,

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-// Words and commands that pages, refusals and views have in common.
+// Text and commands shared by pages, refusals and views.
 extension ApplicationState {
     var failoverByHand: String { "holdfast failover \(plan.application) --reason …" }
 
@@ -21,7 +21,7 @@ extension ApplicationState {
     /// Whether the verdict on the active region says that nothing can be done there.
     var isActiveRegionJudgedLost: Bool { [.failed, .unreachable, .isolated].contains(verdicts[assignment.region]) }
 
-    /// The command that runs the last move's runbook again. Where its target is lost, the one that shows the way out.
+    /// The command that reruns the last move's runbook; if its target is lost, the command that shows the alternatives.
     var finishingMove: String {
         isActiveRegionJudgedLost
             ? "holdfast status" : "holdfast failover \(plan.application) --to \(assignment.region) --reason …"
@@ -29,7 +29,7 @@ extension ApplicationState {
 
     var finishingRemedy: Remedy { isActiveRegionJudgedLost ? .inspect(finishingMove) : .run(finishingMove) }
 
-    /// The command that ends the freeze that holds it: its own, or that of everything.
+    /// The command that lifts the freeze in force: the application's own, or the global one.
     func unfreezing(at time: Timestamp) -> String {
         "holdfast unfreeze\(freeze?.isInForce(at: time) == true ? " \(plan.application)" : "") --reason …"
     }
@@ -39,7 +39,7 @@ extension ApplicationState {
 
     func command(toAdopt group: DNSGroupID) -> String { "holdfast dns adopt \(plan.application) \(group) --reason …" }
 
-    /// Why nothing is done for it since a restore.
+    /// Why the application is on hold after a restore.
     var hold: String? {
         guard isHeld else { return nil }
         if case .declaration? = openProposal?.cause {
@@ -62,6 +62,6 @@ extension [ApplicationID] {
 }
 
 extension ApplicationState {
-    /// What follows "the move begins"; nothing where the plan has no fences.
+    /// The clause that follows "the move begins"; empty if the plan has no fencing.
     var fenceWords: String { plan.fencing == .none ? "" : ", and \(assignment.region) is fenced" }
 }

@@ -1,25 +1,25 @@
 import Domain
 
-/// What customers read on one channel about one application: that they are without it, or that this is over.
+/// The current customer announcement for one application on one channel: an outage, or its end.
 package struct AnnouncementState: Hashable, Sendable {
     var incident: IncidentID
     var text: String
     var isOver: Bool
-    /// Since when they were without it.
+    /// When the outage began.
     var lossSince: Timestamp
-    /// When it was decided. The same time makes a repetition the same message.
+    /// When the announcement was decided. A retry keeps this time, so it is the same message.
     var since: Timestamp
     var isDelivered = false
 }
 
-/// Whether a person has allowed customers to read of an incident.
+/// Whether an operator has approved announcing an incident to customers.
 package struct AnnouncementAnswer: Hashable, Sendable {
     var incident: IncidentID
     var isApproved: Bool
 }
 
 extension AnnouncementState {
-    /// Each message has its own: services post nothing twice under one key.
+    /// Unique per message: services post only once per key.
     func key(of application: ApplicationID) -> String {
         "\(ClusterState.customers(of: application))\(since.milliseconds)"
     }
@@ -32,7 +32,7 @@ extension ClusterState {
         notification.application.map { notification.deduplicationKey.hasPrefix(Self.customers(of: $0)) } ?? false
     }
 
-    /// Whether customers are still to read it: later news replaces what was not delivered.
+    /// Whether the announcement still needs delivery. A newer one supersedes one that was not delivered.
     func isOwedToCustomers(_ notification: Notification, on channel: ChannelID) -> Bool {
         guard let application = notification.application,
             let present = applications[application]?.announcements[channel]
@@ -67,7 +67,7 @@ extension ClusterState {
 }
 
 extension ApplicationState {
-    /// The channels on which customers read that they are without it, or have not heard that this is over.
+    /// The channels that show an outage, or have not yet received its end.
     var standingAnnouncements: [ChannelID] {
         announcements.keys.sorted().filter { channel in
             announcements[channel].map { !$0.isOver || !$0.isDelivered } ?? false

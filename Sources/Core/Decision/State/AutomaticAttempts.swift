@@ -1,16 +1,16 @@
 import Domain
 
-/// The attempts to move one application automatically, and when the next one may begin (rule S5;
-/// safety contract, 3.1 rule 0).
+/// The attempts to move one application automatically, and when the next may begin (rule S5; safety contract, 3.1 rule
+/// 0).
 ///
-/// An attempt that was given up has created no epoch, but while it was open it kept the active region from its leases. So it may be
-/// repeated soon, after a new judgement of the region, but not often.
+/// An abandoned attempt created no epoch, but it withheld the active region's leases while it was open. So it may be
+/// retried soon, after the region is judged again, but only a few times.
 package struct AutomaticAttempts: Hashable, Sendable {
     /// When the last one began.
     package private(set) var last: Timestamp?
-    /// How many were given up in a row, each within the cool-down of the one before.
+    /// Consecutive abandoned attempts, each within the cool-down of the one before.
     package private(set) var givenUp = 0
-    /// When the last one was given up that may soon be made again.
+    /// When the last attempt was abandoned, if it may be retried soon.
     private var pausesSince: Timestamp?
 
     /// - Parameter last: when the last one may have begun; `nil` for never.
@@ -46,6 +46,6 @@ package struct AutomaticAttempts: Hashable, Sendable {
         return min(end, pausesSince + detection.silenceAfter + detection.confirm)
     }
 
-    /// So many in a row, and then the cool-down passes and people are asked.
+    /// After this many consecutive abandoned attempts, the full cool-down applies and operators are asked.
     package static let most = 3
 }

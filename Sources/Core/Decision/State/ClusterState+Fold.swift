@@ -3,7 +3,7 @@ import OperatorAPI
 import Runbook
 
 extension ClusterState {
-    /// Takes in one event. Applied in order, equal events give an equal state.
+    /// Applies one event. The same events in the same order give the same state.
     package mutating func apply(_ event: JournalEvent, at time: Timestamp) {
         position = position.next
         switch event {
@@ -106,7 +106,7 @@ extension ClusterState {
         switch event {
         case .applied(let version, let plan, let source, let author, let reason):
             plansPosition = position
-            // What failed may have been corrected.
+            // The new plan may have fixed the failing channels.
             failedDeliveries = [:]
             let drills = plan.drillHistories(after: applications[plan.application], from: time)
             adopt(plan, version, source, by: author)
@@ -126,7 +126,8 @@ extension ClusterState {
         case .verdictTaken(let application, let region, let verdict, _, let since):
             applications[application]?.verdicts[region] = verdict
             let confirm = applications[application]?.plan.detection.confirm ?? .zero
-            // Records of earlier versions do not tell the first bad sign; it came before the verdict was confirmed.
+            // Records of earlier versions lack the time of the first symptom, which preceded the verdict's
+            // confirmation.
             let began = since ?? time + (.zero - confirm)
             noteTrouble(of: application, in: region, verdict, began, at: time)
             retitleIncident(about: region, of: application, verdict)
@@ -152,7 +153,7 @@ extension ClusterState {
     ) {
         guard let state = applications[application], state.assignment.region == region else { return }
         if verdict == .healthy {
-            // It counts from the first good result, and took so long to be taken.
+            // The region counts as healthy from the first good result, `recover` before the verdict.
             let healthy = time + (.zero - state.plan.detection.recover)
             applications[application]?.recoveries.noteHealthy(at: healthy)
         } else {
@@ -160,7 +161,7 @@ extension ClusterState {
         }
     }
 
-    /// Once it is certain that a region is lost, the title says so, and not how it seemed at first.
+    /// Once a region is known to be lost, the incident's title says so instead of the initial symptom.
     private mutating func retitleIncident(about region: RegionID, of application: ApplicationID, _ verdict: Verdict) {
         guard [.failed, .unreachable].contains(verdict), applications[application]?.assignment.region == region,
             let open = openIncident(about: .region(region, application)),
@@ -213,7 +214,7 @@ extension ClusterState {
     }
 
     /// An attempt that was given up may be made again. But an unreachable region is asked to fence only once; after
-    /// that a person decides, unless the region fails altogether (safety contract, 3.3).
+    /// that an operator decides, unless the region fails altogether (safety contract, 3.3).
     private mutating func close(_ application: ApplicationID, at time: Timestamp) {
         if case .scenario(let scenario, let verdict) = applications[application]?.openProposal?.cause {
             applications[application]?.attempted.remove(scenario)
@@ -241,7 +242,7 @@ extension ClusterState {
         forgetScenarioQuestions(of: proposal.application)
     }
 
-    /// An answer to a question about earlier trouble must not count for the next trouble.
+    /// An answer about an earlier incident must not apply to the next one.
     private mutating func forgetScenarioQuestions(of application: ApplicationID) {
         questions = questions.filter { _, asked in
             guard case .scenario = asked.question.subject else { return true }
@@ -288,7 +289,7 @@ extension ClusterState {
             if let cause = header.preparing { applications[header.application]?.beginTripMove(cause) }
             applications[header.application]?.drills[drill]?.goOn(with: header.id, at: time)
         } else if let drill = header.drill {
-            // Its scenario was tried, not used: it still starts when it is needed.
+            // A drill does not use up its scenario, which must still start when needed.
             applications[header.application]?.drills[drill]?.begin(header.id, at: time)
             return
         }
@@ -298,16 +299,16 @@ extension ClusterState {
             return
         }
         applications[header.application]?.recoveries.beginInPlace(header.id)
-        // What a person runs in peace must still start by itself in the next trouble.
+        // A scenario run manually outside an incident must still start automatically in the next one.
         guard header.kind != .manual || header.incident != nil else { return }
         applications[header.application]?.attempted.insert(header.scenario)
         applications[header.application]?.approved = nil
     }
 
-    /// Takes over an execution as it has just decided to be.
+    /// Stores an execution's updated state.
     mutating func adopt(_ execution: Execution) { executions[execution.id] = execution }
 
-    /// Takes in an event that an adopted execution recorded and has taken in itself.
+    /// Applies an event that an adopted execution has recorded and already applied to itself.
     mutating func note(_ event: JournalEvent, at time: Timestamp) {
         position = position.next
         switch event {
@@ -423,7 +424,7 @@ extension ClusterState {
         }
     }
 
-    /// Attempts, holds and questions of earlier trouble do not count for the next trouble.
+    /// Attempts, holds and questions of an earlier incident do not carry over to the next one.
     private mutating func forgetTrouble(of application: ApplicationID) {
         applications[application]?.attempted = []
         applications[application]?.askedToFence = []
@@ -435,7 +436,7 @@ extension ClusterState {
     /// Adds the events of an application to the timelines of its open incidents.
     private mutating func noteInTimeline(_ event: JournalEvent, at time: Timestamp) {
         let entry = IncidentView.Entry(at: time, by: event.author, text: event.summary)
-        // Without a copy of the incident, which would make one of its timeline too.
+        // Avoids copying the incident, which would also copy its timeline.
         for id in event.incident.map({ [$0] }) ?? Array(unresolved.values.joined())
         where incidents[id].map({ isPart(event, of: $0) }) == true {
             incidents[id]?.timeline.append(entry)
@@ -444,7 +445,7 @@ extension ClusterState {
 
     private func isPart(_ event: JournalEvent, of incident: Incident) -> Bool {
         if let id = event.incident { return id == incident.id }
-        // What would stop a failover is not about what happens to the applications meanwhile.
+        // An incident about failover obstacles does not collect the applications' other events.
         guard incident.resolvedAt == nil, incident.subject != .obstacles,
             let application = event.application ?? event.execution.flatMap({ executions[$0]?.state.header.application })
         else { return false }
@@ -457,7 +458,7 @@ extension Verdict {
 }
 
 extension ExecutionState {
-    /// The hook that fences a server which another one of its region replaces, if the step does that.
+    /// The step's hook, if it fences a server that another one in the same region replaces.
     func hookThatFencesForSuccessor(_ step: StepID) -> HookName? {
         guard header.source == header.target, let action = progress(of: step)?.step.action,
             action.databaseAction == .fence

@@ -1,7 +1,6 @@
 import Domain
 
-// After a restore all numbers continue above any number that the outside may remember
-// (safety contract, 3.1 rule 8).
+// After a restore, all counters continue above any value that was seen externally (safety contract, 3.1 rule 8).
 extension ClusterState {
     mutating func begin(after restoration: Restoration, at time: Timestamp) {
         self.restoration = restoration
@@ -21,8 +20,8 @@ extension ClusterState {
         if assignment.epoch == restoration?.heldEpoch { applications[application]?.heldEpoch = assignment.epoch }
     }
 
-    /// The first epoch of an application whose plan is applied for the first time. One that the backup does not know and agents
-    /// do is held as well.
+    /// The first epoch of an application whose plan is applied for the first time. One that agents know but the backup
+    /// lacks is held as well.
     func firstEpoch(isKnownToAgents: Bool) -> Epoch {
         guard let restoration else { return 1 }
         return isKnownToAgents ? restoration.heldEpoch : restoration.heldEpoch.next

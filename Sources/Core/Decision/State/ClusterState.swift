@@ -2,46 +2,47 @@ import Domain
 import OperatorAPI
 import Runbook
 
-/// All that the cluster remembers: the fold of the journal (handbook, 2).
+/// The cluster's durable state: the fold of the journal (handbook, 2).
 package struct ClusterState: Sendable {
     package internal(set) var position: JournalPosition = 0
     package internal(set) var agents: [AgentID: EnrolledAgent] = [:]
     package internal(set) var applications: SortedDictionary<ApplicationID, ApplicationState> = [:]
     package internal(set) var incidents: [IncidentID: Incident] = [:]
-    /// Those that are open, by what they are about: on a bad night hundreds of applications each ask among hundreds of them.
+    /// Open incidents by subject. In a large outage, hundreds of applications each search hundreds of incidents.
     var unresolved: [IncidentSubject: Set<IncidentID>] = [:]
     package internal(set) var executions: [ExecutionID: Execution] = [:]
-    /// Those that have not ended, so that a search need not cover all there ever were.
+    /// An index of open executions, so that lookups need not scan the whole history.
     var unended: [ApplicationID: Set<ExecutionID>] = [:]
-    /// The end of what each try of their hooks printed, in the order in which the tries ended.
+    /// The output tail of each hook attempt, in the order in which the attempts ended.
     var printed: [ExecutionID: [OutputLine]] = [:]
     package internal(set) var questions: [QuestionID: AskedQuestion] = [:]
-    /// The channels with an open page whose end was not delivered there, by the subject of the page.
+    /// By deduplication key, the channels that received a page but not its resolution.
     var standingPages: [String: Set<ChannelID>] = [:]
-    /// The channels that have taken nothing since a delivery failed, and why it did.
+    /// The channels whose last delivery failed, with the reason.
     var failedDeliveries: [ChannelID: String] = [:]
     package internal(set) var actions: [ActionID: ActionState] = [:]
     package internal(set) var access = Access()
     /// How many questions there have been.
     var questionCount = 0
-    /// When the present leader, or the last one, was elected.
+    /// When the current leader, or the last one, was elected.
     package internal(set) var leaderElectedAt: Timestamp?
-    /// A freeze of everything.
+    /// The global freeze.
     package internal(set) var freeze: Freeze?
 
     /// The controller set as the journal has it; `nil` while it has never changed.
     package internal(set) var controllerSet: ControllerSetDescription?
     /// The journal's position when a plan was last applied.
     package internal(set) var plansPosition: JournalPosition = 0
-    /// When the last hour began of which it is remembered what losses would have cost.
+    /// The start of the last hour whose data-loss exposure is recorded.
     var exposedHour = Timestamp(milliseconds: .min)
-    /// The last restore; `nil` where the control plane has lived from its beginning.
+    /// The last restore; `nil` if the control plane was never restored.
     package internal(set) var restoration: Restoration?
 
     package init() {}
 
-    /// The version of what agents have to check, by the position of the plan that it is from. Positions that were lost with the
-    /// records after a backup are given out again after the restore, and agents take no version that is not a higher one.
+    /// The version of the check assignment for the plan at this journal position. A restore reuses the positions of
+    /// records lost after the backup, and agents accept only higher versions, so the version includes the restore's
+    /// floor.
     func assignmentVersion(at position: JournalPosition) -> UInt64 {
         guard let restoration else { return position.rawValue }
         return restoration.floor << Self.positionBits + position.rawValue
@@ -57,12 +58,12 @@ package struct ClusterState: Sendable {
         return ofRegion.sorted().lazy.compactMap { incidents[$0] }.first { $0.members.contains(application) }
     }
 
-    /// The name of an incident that is opened now.
+    /// The ID for the next incident.
     var nextIncident: IncidentID { IncidentID("INC-\(incidents.count + 1)") }
 
     var openIncidents: [Incident] { unresolved.values.joined().sorted().compactMap { incidents[$0] } }
 
-    /// With those that concern all applications.
+    /// Includes incidents that concern all applications.
     func openIncidents(concerning application: ApplicationID) -> [Incident] {
         let possible = unresolved.filter { $0.key.application.map { $0 == application } ?? true }.values.joined()
         return possible.sorted().compactMap { incidents[$0] }.filter {
@@ -111,12 +112,12 @@ package struct ClusterState: Sendable {
         unended[application]?.sorted().lazy.compactMap { executions[$0] }.first { $0.ending == nil }
     }
 
-    /// The open execution, unless it is a drill: those keep nothing waiting.
+    /// The open execution, unless it is a drill: drills block nothing.
     package func openRecovery(of application: ApplicationID) -> Execution? {
         openExecution(of: application).flatMap { $0.state.header.kind == .drill ? nil : $0 }
     }
 
-    /// Whether an execution moves or repairs it. What only prepares a move leaves the application as it is.
+    /// Whether an execution is moving or repairing the application. Preparing a move does not count.
     package func isBeingRecovered(_ application: ApplicationID) -> Bool {
         openRecovery(of: application).map { $0.state.header.preparing == nil } ?? false
     }
@@ -140,12 +141,12 @@ package struct ClusterState: Sendable {
 package struct EnrolledAgent: Hashable, Sendable {
     package var region: RegionID
     package var isDrained = false
-    /// While it was drained, a person skipped the fence of a server in its region that another server was to replace
+    /// While it was drained, an operator skipped the fence of a server in its region that another server was to replace
     /// (rule S1).
     var mayHaveUnfencedServer = false
 }
 
-/// A stop to everything automatic, by a person.
+/// An operator's block on all automatic actions.
 package struct Freeze: Hashable, Sendable {
     package var by: OperatorName
     package var reason: String
@@ -167,12 +168,12 @@ package struct ApplicationState: Hashable, Sendable {
     /// All versions, the oldest first.
     package var revisions: [PlanRevision] = []
     package var assignment: Assignment
-    /// The epoch under which nothing may be done since a restore, until a person has declared where the application is
-    /// active. 0 if there was no restore.
+    /// The epoch under which nothing may be done since a restore, until an operator has declared where the application
+    /// is active. 0 if there was no restore.
     package var heldEpoch: Epoch = 0
     /// The assignment in the backup.
     package var assignmentOfBackup: Assignment?
-    /// Why the epoch was last moved; `nil` while it is the first.
+    /// The cause of the last epoch change; `nil` in the first epoch.
     package var movedBy: FailoverCause?
     package var openProposal: Proposal?
     package var lastProposal: ProposalNumber = 0
@@ -180,42 +181,43 @@ package struct ApplicationState: Hashable, Sendable {
     package var freeze: Freeze?
     /// The verdicts that took effect last.
     package var verdicts: [RegionID: Verdict] = [:]
-    /// The reasons why a wanted failover does not happen; empty if none is wanted.
+    /// The gate denials that block a triggered failover; empty if none is triggered.
     package var heldBy: [Denial] = []
     /// The scenarios tried for the open incident of the active region, so that none is repeated automatically.
     package var attempted: Set<ScenarioID> = []
-    /// The scenarios for which the region, unreachable then, did not confirm its fence. If it fails altogether they count.
+    /// The scenarios for which the then unreachable region did not confirm its fence. They may still start if it fails
+    /// completely.
     package var askedToFence: Set<ScenarioID> = []
     /// How many executions there have been.
     package var executionCount = 0
     /// An operator's approval for a scenario, good for one start.
     package var approved: ApprovedScenario?
     package var adoptedDNS: Set<DNSGroupID> = []
-    /// How it went with each drill of the plan.
+    /// The history of each drill in the plan.
     package var drills: [DrillID: DrillHistory] = [:]
-    /// Since when customers may be without it; `nil` while they have it.
+    /// When the current outage may have begun; `nil` while customers are served.
     package internal(set) var lossSince: Timestamp?
-    /// What customers read of it.
+    /// The current customer announcement on each channel.
     package var announcements: [ChannelID: AnnouncementState] = [:]
-    /// What people have said to the last question about each.
+    /// The last approval or rejection of each channel's announcement.
     package var announcementAnswers: [ChannelID: AnnouncementAnswer] = [:]
     package var review: ReviewState?
-    /// The databases and the like of its hosts, as the journal has them; `nil` while that is not known.
+    /// The databases and other resources on its hosts, as journalled; `nil` while unknown.
     var equipment: [String]?
     /// The drill that is moving it, or has moved it and will move it back; `nil` if there is none.
     package var trip: DrillTrip?
 
-    /// The data loss that a failure of its active region would have caused on the last days.
+    /// The data loss that a failure of its active region would have caused in recent days.
     package internal(set) var exposure = ExposureHistory()
-    /// When its moves began, by their executions.
+    /// When its recoveries began, by execution.
     var recoveries = RecoveryTimes()
     var fences = FenceHistory()
 
-    /// Whether it waits for a person to declare where it is active (safety contract, 3.1 rule 8).
+    /// Whether it waits for an operator to declare where it is active (safety contract, 3.1 rule 8).
     package var isHeld: Bool { heldEpoch > 0 && heldEpoch == assignment.epoch }
 }
 
-/// A scenario that a person has approved.
+/// A scenario that an operator has approved.
 package struct ApprovedScenario: Hashable, Sendable {
     package var scenario: ScenarioID
     package var target: RegionID
@@ -228,34 +230,34 @@ package struct AskedQuestion: Hashable, Sendable {
     package var askedAt: Timestamp
 }
 
-/// A period of trouble, with its timeline.
+/// An incident, with its timeline.
 package struct Incident: Hashable, Sendable {
     package var id: IncidentID
     package var subject: IncidentSubject
     package var title: String
     package var openedAt: Timestamp
     package var acknowledgedBy: OperatorName?
-    /// Who leads the work on it.
+    /// The incident commander.
     package var commander: OperatorName?
-    /// Those who were paged because no one had acknowledged it.
+    /// The channels it was escalated to because no one had acknowledged it.
     package var escalatedTo: [ApplicationID: Set<ChannelID>] = [:]
     package var resolvedAt: Timestamp?
     package var timeline: [IncidentView.Entry]
-    /// What Holdfast has noted first: the details of its first page.
+    /// Holdfast's first note: the details of the first page.
     var cause: String?
-    /// The applications that it is not over for.
+    /// The applications that are still affected.
     package var members: [ApplicationID] = []
-    /// All that it concerns or has concerned.
+    /// All applications that are or were affected.
     package var applications: [ApplicationID] = []
-    /// When each of them first did.
+    /// When each application first joined.
     var joinedAt: [ApplicationID: Timestamp] = [:]
-    /// The channels on which people were paged about it.
+    /// The channels that were paged.
     package var told: Set<ChannelID> = []
     var facts = ReportedFacts()
     /// What its title reports.
     var titleFacts = ReportedFacts()
 
-    /// The title with what it concerns; a title about one application names it already.
+    /// The title, prefixed with the affected applications unless it already names one.
     package var headline: String {
         switch subject {
         case .verdict, .obstacles: applications.headline(title)
@@ -265,7 +267,7 @@ package struct Incident: Hashable, Sendable {
 }
 
 extension FailoverCause {
-    /// A person moved the application in peace.
+    /// Whether the move is a switchover or a failback.
     var isPlanned: Bool {
         switch self {
         case .switchover, .failback: true

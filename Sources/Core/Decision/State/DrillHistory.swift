@@ -16,14 +16,14 @@ package struct DrillHistory: Hashable, Sendable {
         package var at: Timestamp
     }
 
-    /// Since when the plan asks for it as often as it does now.
+    /// When the drill's current interval took effect.
     package var plannedAt: Timestamp
     package var last: Run?
-    /// When one has ended well last.
+    /// When it last succeeded.
     package var succeededAt: Timestamp?
-    /// When a person last agreed to the one that was due then; `nil` once it has begun.
+    /// When an operator last approved the run that was due; `nil` once it has begun.
     private(set) var approvedAt: Timestamp?
-    /// When one came to nothing before it had begun: a person did not want it, or its move was given up.
+    /// When a run was last postponed before it began: an operator rejected it, or its move was abandoned.
     private var putOffAt: Timestamp?
 
     init(plannedAt time: Timestamp) { plannedAt = time }
@@ -33,7 +33,7 @@ package struct DrillHistory: Hashable, Sendable {
         last = Run(execution: execution, beganAt: time)
     }
 
-    /// One that moves the application has several executions, and is known by the latest.
+    /// A drill that moves the application has several executions, and is identified by the latest.
     mutating func goOn(with execution: ExecutionID, at time: Timestamp) {
         guard let last, last.end == nil else { return begin(execution, at: time) }
         self.last?.execution = execution
@@ -61,8 +61,8 @@ package struct DrillHistory: Hashable, Sendable {
         putOffAt = time
     }
 
-    /// When the next one may begin. One that was cut short proves nothing and is repeated before its turn; but not soon, because the
-    /// drill itself may have caused the trouble that ended it.
+    /// When the next run may begin. An aborted run proves nothing and is repeated early, but not at once, because the
+    /// drill itself may have caused the fault that aborted it.
     func dueAt(_ drill: Drill) -> Timestamp {
         let turn =
             last.map { $0.beganAt + ($0.end?.outcome == .aborted ? drill.every / 8 : drill.every) }
@@ -70,15 +70,15 @@ package struct DrillHistory: Hashable, Sendable {
         return max(turn, putOffAt.map { $0 + drill.every / 8 } ?? turn)
     }
 
-    /// From when on people have to hear that none has succeeded.
+    /// When operators are paged if no run has succeeded.
     func overdueAt(_ drill: Drill) -> Timestamp {
         max(plannedAt, succeededAt ?? plannedAt) + drill.every + drill.every / 4
     }
 }
 
 extension Drill {
-    /// Between its plan and the first one, and between the beginnings of any two: what many plans ask for at once, or what has
-    /// piled up, must not strike all applications in one moment.
+    /// The minimum delay before the first run, and between the starts of any two drills, so that simultaneous or
+    /// overdue drills do not hit all applications at once.
     var distance: Duration { min(.seconds(60), every / 8) }
 }
 
@@ -97,16 +97,16 @@ extension Plan {
     }
 }
 
-/// A drill that moves an application away from home and back, until it is over.
+/// A drill that moves an application away from its home region and back, while it is in progress.
 ///
-/// Its moves are ordered, voted on and recorded like those of people. The stage only follows from these records, so that every leader
-/// knows it.
+/// Its moves are requested, voted on and recorded like an operator's. The stage is derived from those records alone, so
+/// every leader knows it.
 package struct DrillTrip: Hashable, Sendable {
     package enum Stage: Hashable, Sendable {
         /// The move to the other region has begun. Goes to `away` when it has ended; if it is given up before the epoch moves, the
         /// drill is over.
         case leaving
-        /// The other region serves until then, or for less time if it is not well. Goes to `returning`.
+        /// The other region serves until then, or for less time if it is unhealthy. Goes to `returning`.
         case away(until: Timestamp)
         /// The move home has begun. Goes to `away` if it is given up before the epoch moves; else the drill ends with it.
         case returning
@@ -123,14 +123,14 @@ package struct DrillTrip: Hashable, Sendable {
 extension ApplicationState {
     // MARK: Moves
 
-    /// Takes in an event before the rest of the state does.
+    /// Must be applied before the rest of the state sees the event.
     mutating func followTrip(_ event: FailoverEvent, at time: Timestamp) {
         switch event {
         case .proposalOpened(let proposal): beginTripMove(proposal.cause)
         case .proposalClosed: if openProposal?.cause.drill != nil { giveUpTripMove(at: time) }
         case .epochCommitted(let proposal, _, _):
             guard let trip, proposal.cause.drill != trip.drill else { return }
-            // A person sends it home earlier; everything else goes before the drill.
+            // An operator's failback only shortens the drill; any other move aborts it.
             if case .failback = proposal.cause, proposal.target == plan.home {
                 self.trip?.stage = .returning
             } else {
@@ -183,7 +183,7 @@ extension ApplicationState {
 
     // MARK: The end
 
-    /// A new plan may make the region where the application is its home.
+    /// A new plan may make the currently active region the home region.
     mutating func endTripAtNewHome(at time: Timestamp) {
         if case .away = trip?.stage, assignment.region == plan.home { endTrip(.aborted, at: time) }
     }

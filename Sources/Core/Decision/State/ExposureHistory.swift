@@ -1,12 +1,12 @@
 import Domain
 import OperatorAPI
 
-/// The data loss that a failure of one application's active region would have caused on the last days.
+/// The data loss that a failure of one application's active region would have caused in recent days.
 package struct ExposureHistory: Hashable, Sendable {
     /// The oldest first.
     package private(set) var days: [ExposureDay] = []
 
-    /// Takes one hour; each is later than all before.
+    /// Adds one hour, which must be later than all earlier ones.
     mutating func note(_ exposure: HourlyExposure, inHourFrom start: Timestamp) {
         let day = start.floored(to: .day)
         if days.last?.start != day { days.append(ExposureDay(start: day)) }
@@ -14,8 +14,8 @@ package struct ExposureHistory: Hashable, Sendable {
         days[days.count - 1].add(exposure, inHour: Int((start - day).components.seconds / 3600))
     }
 
-    /// The part of an hour that the journal records; `nil` if it needs no record. So 200 applications that keep their objectives
-    /// take some 25 KB a day, and ones that never do 450.
+    /// The hour's exposure if it is worth journalling, otherwise `nil`. This way 200 applications take about 25 KB a
+    /// day if they meet their objectives, and 450 KB if they never do.
     func notable(_ exposure: HourlyExposure, inHourFrom start: Timestamp) -> HourlyExposure? {
         let before = days.last.flatMap { $0.start == start.floored(to: .day) ? $0.worst : nil }
         guard exposure.isWhole, exposure.isKept, let worst = exposure.worst, let before, worst <= before else {
@@ -28,7 +28,7 @@ package struct ExposureHistory: Hashable, Sendable {
 }
 
 extension HourlyExposure {
-    /// An hour that the journal is silent about.
+    /// An hour that has no record in the journal.
     static func quiet(_ application: ApplicationID) -> HourlyExposure {
         HourlyExposure(application: application, watched: .hour)
     }
@@ -66,7 +66,7 @@ extension ClusterState {
     mutating func apply(_ event: ExposureEvent) {
         switch event {
         case .hourEnded(let start, let exposures):
-            // With a clock that was set back an hour would come twice.
+            // If the clock was set back, an hour would be recorded twice.
             guard start > exposedHour else { return }
             exposedHour = start
             let told = Dictionary(exposures.map { ($0.application, $0) }) { first, _ in first }
@@ -79,7 +79,7 @@ extension ClusterState {
 }
 
 extension Plan {
-    /// Whether anything measures what the loss of a region would cost.
+    /// Whether any check measures the data loss of a region failure.
     var measuresLoss: Bool { !gauges(of: .replicationLag).isEmpty }
 }
 
@@ -93,7 +93,7 @@ package struct RecoveryTimes: Hashable, Sendable {
     private var recovering: ExecutionID?
     private var healthyAt: [ExecutionID: Timestamp] = [:]
 
-    /// Trouble that changes its kind without a healthy time in between is one trouble.
+    /// A change of verdict with no healthy period in between is the same outage.
     mutating func note(troubleSince time: Timestamp) { troubleSince = troubleSince ?? time }
 
     mutating func noteHealthy(at time: Timestamp) {
@@ -103,7 +103,7 @@ package struct RecoveryTimes: Hashable, Sendable {
 
     mutating func order(at time: Timestamp) { orderedAt = time }
 
-    /// The application has moved: trouble of its former region no longer matters.
+    /// The application has moved, so faults in its former region no longer matter.
     mutating func begin(_ execution: ExecutionID) {
         starts[execution] = troubleSince ?? orderedAt
         (troubleSince, recovering) = (nil, nil)
@@ -114,8 +114,8 @@ package struct RecoveryTimes: Hashable, Sendable {
         recovering = execution
     }
 
-    /// From the first bad sign, or the order, until the runbook had ended and the region that was active then was healthy; `nil` if
-    /// that is unknown or has not happened yet.
+    /// From the first symptom, or the move request, until the runbook had ended and the then active region was healthy;
+    /// `nil` if that is unknown or has not happened yet.
     func span(of execution: ExecutionHeader, endedAt end: Timestamp) -> (began: Timestamp, took: Duration)? {
         let healthy = execution.source == execution.target ? healthyAt[execution.id] : end
         guard let began = starts[execution.id], let healthy else { return nil }

@@ -6,7 +6,7 @@ struct FenceHistory: Hashable, Sendable {
     struct Entry: Hashable, Sendable {
         /// The last record of its unplanned closings.
         var closed: RecordedClosings?
-        /// How clients can bypass it. It outlasts the agent's connection, and the controller's process.
+        /// How clients can bypass the fence. Survives agent disconnects and controller restarts.
         var gap: String?
         var breach: FenceBreach?
     }

@@ -1,25 +1,25 @@
 import Domain
 
-/// A promised action, and what became of it.
+/// A follow-up action item and its reminder state.
 package struct ActionState: Hashable, Sendable {
     var action: PromisedAction
     var remindedAt: Timestamp?
 }
 
-/// How the reviews of one application's plan stand.
+/// The review status of one application's plan.
 package struct ReviewState: Hashable, Sendable {
-    /// The last one, or the first plan.
+    /// The time of the last review, or of the first plan.
     var since: Timestamp
     var version: PlanVersion?
     var by: OperatorName?
-    /// When customers were last without the application: that is to be learned from.
+    /// When the last outage ended. An outage brings the next review forward.
     var outageEndedAt: Timestamp?
     var remindedAt: Timestamp?
     /// The infrastructure at the last review.
     var seen: Infrastructure
-    /// What has become of it since.
+    /// The infrastructure changes since then.
     private(set) var changes: [String] = []
-    /// When it changed; `nil` again when people have been reminded, which is done once.
+    /// When the infrastructure changed; reset once operators have been reminded, which happens only once.
     var changedAt: Timestamp?
 
     /// After an outage or a change of the infrastructure the plan is reviewed soon.
@@ -29,7 +29,7 @@ package struct ReviewState: Hashable, Sendable {
     }
 
     mutating func compare(_ present: Infrastructure, at time: Timestamp) {
-        // What was there already is no change when it is heard of first.
+        // Resources that are reported for the first time are the baseline, not a change.
         seen.equipment = seen.equipment ?? present.equipment
         let newer = present.changes(since: seen)
         guard newer != changes else { return }
@@ -51,14 +51,15 @@ package struct ReviewState: Hashable, Sendable {
     private static let mostNamed = 10
 }
 
-/// What an application stands on, as its plan and its agents tell it. When it changes, the plan may no longer fit.
+/// An application's infrastructure, according to its plan and agents. When it changes, the plan may be out of date.
 struct Infrastructure: Hashable, Sendable {
     var regions: [PlannedRegion]
     var dns: [DNSGroup]
-    /// The databases, backups, parameters and services of its hosts, each with its region; `nil` until all agents have told.
+    /// The databases, backups, parameters and services of its hosts, each with its region; `nil` until all agents have
+    /// reported.
     var equipment: [String]?
 
-    /// The differences, one a line; none where it is not known what there was.
+    /// The differences, one per line; none where the earlier state is unknown.
     func changes(since old: Infrastructure) -> [String] {
         let equipment = zip([old.equipment].compactMap { $0 }, [equipment].compactMap { $0 })
         return Self.changes(from: old.regionsByName, to: regionsByName)
@@ -82,7 +83,7 @@ struct Infrastructure: Hashable, Sendable {
         Dictionary(regions.map { ("region \($0.id)", $0) }, uniquingKeysWith: { first, _ in first })
     }
 
-    /// Each with its server and its values. How long it is cached is no matter of infrastructure.
+    /// Each record with its server and values. The TTL does not count as infrastructure.
     private var recordsByName: [String: DNSGroup] {
         let records = dns.flatMap { group in
             group.records.map { record in

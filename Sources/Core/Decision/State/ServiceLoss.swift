@@ -1,7 +1,7 @@
 import Domain
 import Runbook
 
-/// Whether customers have an application, as far as the journal tells.
+/// Whether an application is available to customers, according to the journal.
 private enum Service {
     case works
     case lost
@@ -9,9 +9,9 @@ private enum Service {
     case uncertain
 }
 
-// Since when customers may be without an application. They have it again only when that is certain.
+// Tracks when an outage may have begun. It ends only when service is certain to be restored.
 extension ClusterState {
-    /// Takes in what has changed, of which the first sign came at that time.
+    /// Updates the outage state after a change whose first symptom appeared at `time`.
     mutating func noteService(of application: ApplicationID, since time: Timestamp) {
         guard let state = applications[application] else { return }
         switch state.service {
@@ -36,20 +36,20 @@ extension ApplicationState {
 }
 
 extension ClusterState {
-    /// The open incidents in which customers are without the application now.
+    /// The open incidents that cover the application's current outage.
     func losses(of state: ApplicationState) -> [Incident] {
         guard state.lossSince != nil else { return [] }
         return openIncidents.filter { $0.subject.isLossOfService && isAbout($0, state) }
     }
 
-    /// The applications that customers are without in an incident. Where one has moved, the rest of the incident is for those who repair
-    /// the region.
+    /// The incident's applications that are unavailable. Once one has moved, the incident only concerns repairing the
+    /// region.
     func unwell(in incident: Incident) -> [ApplicationState] {
         (incident.subject.application.map { [$0] } ?? incident.members).compactMap { applications[$0] }
             .filter { $0.lossSince != nil && isAbout(incident, $0) }
     }
 
-    /// Whether it is about the present trouble of the application, and not about a region that it has left.
+    /// Whether the incident is about the application's current outage, and not about a region that it has left.
     private func isAbout(_ incident: Incident, _ state: ApplicationState) -> Bool {
         let application = state.plan.application
         switch incident.subject {
@@ -63,7 +63,7 @@ extension ClusterState {
         }
     }
 
-    /// Whether the application is being moved, or was not moved to the end, because of it.
+    /// Whether the application's open recovery or unfinished move belongs to this incident.
     private func recovers(_ incident: Incident, _ state: ApplicationState) -> Bool {
         let open = openRecovery(of: state.plan.application)?.state.header ?? unfinishedMove(of: state)
         return open?.incident == incident.id
@@ -88,7 +88,7 @@ extension ClusterState {
 }
 
 extension IncidentSubject {
-    /// Whether customers may be without the application.
+    /// Whether the application may be unavailable to customers.
     var isLossOfService: Bool {
         switch self {
         case .region, .verdict, .execution: true

@@ -1,6 +1,4 @@
-/// A value behind one reference: copying what contains it costs the same, however much it holds.
-///
-/// It is a value like any other: a change copies it first if another copy is alive.
+/// A copy-on-write box: copying its container costs the same however large the value is.
 @propertyWrapper
 struct Shared<Value> {
     private final class Storage {

@@ -23,7 +23,7 @@ struct UnkeyedRecords: Hashable, Sendable {
         return records.last { $0.text.hasPrefix(start) }.map { String($0.text.dropFirst(start.count)) }
     }
 
-    /// Format 1 did not record a notification's severity. What it delivered while an incident was open stood beside the page.
+    /// Format 1 did not record a notification's severity. Anything delivered during an open incident counts as a page.
     static func severity(ofTitle title: String, isIncidentOpen: Bool) -> Notification.Severity {
         if title.hasPrefix("resolved: ") { return .resolved }
         return isIncidentOpen ? .page : .note

@@ -19,7 +19,7 @@ extension AdminRequests {
         return page
     }
 
-    /// What stands behind the link in a page: the title, and the lines below it.
+    /// The content behind the link in a page: the title, and the lines below it.
     func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [String] {
         guard let incident = cluster.incidents[id], incident.resolvedAt == nil else { return [] }
         let builders = builders(of: incident.applications, on: channel)
@@ -30,7 +30,7 @@ extension AdminRequests {
             + Self.details(own, about: incident.subject, builders, at: now.wall)
     }
 
-    /// Of those that the channel is for. What names no application concerns all.
+    /// For the applications that use the channel. An empty list means all applications.
     private func builders(of applications: [ApplicationID], on channel: ChannelID) -> [BriefingBuilder] {
         let named = Set(applications)
         return cluster.applicationsByPriority.filter { named.isEmpty || named.contains($0) }
@@ -87,7 +87,7 @@ extension AdminRequests {
             + briefing.next.lines
     }
 
-    /// No command stands there without its cost.
+    /// No command is shown without its cost.
     private static func overview(of briefings: [Briefing]) -> [String] {
         let lines = briefings.sorted { $0.rank < $1.rank }.map { briefing in
             let choice = briefing.choices.last.flatMap { choice in choice.command.map { "\(choice.text): \($0)" } }
@@ -103,7 +103,7 @@ extension AdminRequests {
 }
 
 extension IncidentSubject {
-    /// Whether it may follow from trouble between regions.
+    /// Whether it may be caused by a fault between regions.
     fileprivate var isAboutStandbys: Bool {
         switch self {
         case .exposure, .check, .obstacles: true

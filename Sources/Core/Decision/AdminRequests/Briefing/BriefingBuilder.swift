@@ -4,8 +4,8 @@ import Runbook
 
 /// Makes the ``Briefing`` of one application from what a controller knows, whether it leads or not.
 ///
-/// This file has the situations in their order. `Service.swift` says whether customers can use the application, `Causes.swift` what is
-/// wrong, and `Choices.swift` what people can do.
+/// This file has the situations in their order. `Service.swift` says whether customers can use the application,
+/// `Causes.swift` what is wrong, and `Choices.swift` what operators can do.
 struct BriefingBuilder {
     let recovery: Recovery
     let state: ApplicationState
@@ -38,7 +38,7 @@ struct BriefingBuilder {
         return withReasons(found)
     }
 
-    /// One that says what is wrong in the active region, and nothing more yet.
+    /// A base briefing that only says what is wrong in the active region.
     func make(_ need: Briefing.Need, _ summary: String, next: Briefing.Next) -> Briefing {
         var briefing = Briefing(
             service,
@@ -150,7 +150,7 @@ struct BriefingBuilder {
         let (id, step) = (header.id, halt.step.id)
         let retry = "holdfast executions retry \(id) \(step) --reason …"
         let then = header.preparing == nil ? "" : "; then the move begins\(state.fenceWords)"
-        // A try that may have taken effect is not repeated before someone has looked.
+        // An attempt that may have taken effect is not repeated before an operator has checked.
         let next =
             halt.mayTryAgain && !halt.isInDoubt
             ? Briefing.Next("to try it again, once the cause is repaired\(then)", retry)
@@ -266,7 +266,8 @@ struct BriefingBuilder {
         var briefing = make(.action, summary, next: next)
         briefing.wrong += incidentLines
         briefing.waitsFor = "a repair: nothing happens by itself, since \(active) counts as healthy"
-        // Not back from a move that has promoted nothing. And the database may just be starting: it must be fenced, and people look first.
+        // No failover is offered back from a move that promoted nothing. And the database may just be starting: it must
+        // be fenced, and operators should check first.
         if isDatabase, monitoring.writesStopped(of: state) != nil, state.plan.fencing == .lease {
             offerFailover(in: &briefing, isHeld: false)
             briefing.next = next
@@ -340,12 +341,12 @@ struct BriefingBuilder {
             ?? monitoring.writesStopped(of: state)
     }
 
-    /// What fits on a telephone.
+    /// As many as fit on a phone screen.
     static let mostLines = 12
 }
 
 extension String {
-    /// With nothing left to fill in: the journal gets the incident as the reason of a command.
+    /// Fills in the incident as a command's `--reason`, so that it can be pasted as is.
     func withReason(_ incident: IncidentID?) -> String {
         replacing("--reason …", with: "--reason \(incident?.rawValue ?? "'as advised'")")
     }

@@ -52,7 +52,7 @@ extension BriefingBuilder {
         return " because \(closings.cause.summary)"
     }
 
-    /// What is wrong with the standbys, or with the way to them.
+    /// Faults of the standbys, or of the network paths to them.
     var faultsOfStandbys: [String] {
         let regions = state.plan.regions.map(\.id).filter { state.verdicts[$0] == .healthy }
         func isHidden(_ region: RegionID, from other: RegionID) -> Bool {
@@ -85,7 +85,7 @@ extension BriefingBuilder {
         return ["the standby: \(verdict)"] + own.map { "in \(region): \($0)" }
     }
 
-    /// Only the source knows that a slot has lost its log.
+    /// Only the source knows that a slot has lost its WAL.
     private func warnings(ofSource check: CheckID) -> [String] {
         monitoring.agents.all(in: [active]).flatMap { agent in
             agent.reports(on: application, subject: active).filter { $0.check == check }
@@ -115,7 +115,7 @@ extension BriefingBuilder {
         return (deedsOfRunbook + [freeze].compactMap(\.self)).sorted { $0.at < $1.at }
     }
 
-    /// People ask the colleague before they end it.
+    /// Includes contact details, so that operators can ask the colleague before lifting the freeze.
     private func deed(_ freeze: Freeze) -> Briefing.Deed {
         let count = freeze == cluster.freeze ? cluster.applications.count : 1
         let contact = state.plan.communications.contacts.first { $0.id.rawValue == freeze.by.rawValue }
@@ -126,12 +126,12 @@ extension BriefingBuilder {
         )
     }
 
-    /// Whether people may not know yet where it runs.
+    /// Whether operators may not know yet where it runs.
     var hasJustMoved: Bool {
         cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 < Self.newsFor } ?? false
     }
 
-    /// What a move loses, in the words of its incident.
+    /// The data loss of a move, as its incident reported it.
     func loss(of header: ExecutionHeader) -> String? {
         header.incident.flatMap { cluster.incidents[$0]?.facts.loss(ofMoving: application, to: header.target) }
     }
@@ -166,7 +166,7 @@ extension BriefingBuilder {
 }
 
 extension Verdict {
-    /// For people who do not know the verdicts.
+    /// The verdict in plain language.
     func plainly(_ region: RegionID) -> String {
         switch self {
         case .healthy: "\(region) is healthy"

@@ -2,9 +2,10 @@ import Domain
 import OperatorAPI
 import Runbook
 
-// What people can do, and what each side costs. A failover is offered only where the gates would let it pass as it is written.
+// The operator's options, and the cost of each. A failover is offered only if the gates would pass the command as
+// written.
 extension BriefingBuilder {
-    /// Adds the two sides of leaving the active region, or why it cannot be left.
+    /// Adds the choice between waiting and failing over, or why a failover is impossible.
     func offerFailover(in briefing: inout Briefing, isHeld: Bool) {
         let targets = state.plan.targets(from: active)
         let cause = FailoverCause.failover(Attribution(by: "", reason: ""))
@@ -33,7 +34,7 @@ extension BriefingBuilder {
         var going: Briefing.Next
         var text = cost(ofMovingTo: target)
         if gates.contains(.freeze) {
-            // A failover by a scenario passes more gates than one by a person.
+            // A failover by a scenario passes more gates than one by an operator.
             let movesThen = isHeld && recovery.moves.denials(of: state).map(\.gate) == [.freeze]
             going = unfreezing(movesThen ? "and let it move to \(target)" : "before anything can move")
             if !movesThen { text = "end the freeze, and look again; then you can \(text)" }
@@ -47,7 +48,8 @@ extension BriefingBuilder {
             waiting,
             Briefing.Choice(text, command: going.command, loss: recovery.loss(in: target, state)?.loss),
         ]
-        // A wrong failover is worse than a late one: people look first where customers may be served, or any amount may be lost.
+        // A wrong failover is worse than a late one: operators should check first if customers may be served, or any
+        // amount may be lost.
         if gates == [.dataLoss], recovery.loss(in: target, state) == nil {
             going = Briefing.Next(
                 "to see whether the standby tells how far it is behind",
@@ -86,7 +88,7 @@ extension BriefingBuilder {
         }
     }
 
-    /// Where a guardian is silent in a region that is well.
+    /// For a silent lease holder in a healthy region.
     var startOfAgent: Briefing.Next? {
         recovery.activeGuardians(of: state).first {
             $0.isUnheard(for: state.plan.detection.silenceAfter, at: now.instant)

@@ -64,7 +64,7 @@ extension Recovery {
         return isClosed ? .notServed : .unknown
     }
 
-    /// A healthy region serves no one while names lead to the old one.
+    /// A healthy region serves no one while DNS points to the old one.
     private func serviceAfterMove(of state: ApplicationState) -> Briefing.Service {
         guard let move = cluster.presentMove(of: state)?.state else { return .served }
         let missing = move.steps.filter { progress in
@@ -75,7 +75,7 @@ extension Recovery {
         }
         let names = missing.filter { $0.step.action.controllerStep == .dnsFailover }
         if let end = move.endedAt {
-            // Records are repaired after the end, or people are told why not.
+            // After the move has ended, the records are repaired, or operators are paged about why not.
             let isTold = state.plan.dns.contains {
                 cluster.openIncident(about: .dns($0.id, state.plan.application)) != nil
             }

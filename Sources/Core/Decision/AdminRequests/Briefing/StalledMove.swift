@@ -23,7 +23,7 @@ extension BriefingBuilder {
         return revised
     }
 
-    /// Adds the two sides of a rollback.
+    /// Adds the choice between waiting and rolling back.
     func offer(_ rollback: Rollback, in briefing: inout Briefing) {
         briefing.choices = [waiting, choice(of: rollback)]
         let going =

@@ -1,21 +1,22 @@
 import Domain
 import Runbook
 
-// The gates: gathering what they look at, and choosing a target.
+// Gathers the gates' inputs, and chooses a target.
 extension Recovery {
-    /// A move that is thought of: why, and for an open proposal that it is its own attempt.
+    /// A candidate move and its cause.
     struct Intent {
         var application: ApplicationID
         var cause: FailoverCause
-        /// The only target to think of; `nil` for any.
+        /// The only target to consider; `nil` for any.
         var target: RegionID?
         /// An open proposal is its own last attempt and passes the cool-down.
         var isProposed = false
-        /// It only answers whether a place is to be kept, and asks for none itself: there would be no end to the question.
+        /// Only checks whether a failover slot should be reserved, without considering reservations itself, which would
+        /// recurse.
         var isAboutPlaces = false
-        /// The execution that has prepared this very move, and does not stand in its way.
+        /// The execution that prepared this move, and so does not block it.
         var preparation: ExecutionID?
-        /// Not for those who name the gaps themselves.
+        /// `false` for callers that report fence gaps themselves.
         var weighsFenceGaps = true
     }
 
@@ -36,7 +37,7 @@ extension Recovery {
             ?? (nil, [Denial(.plan, "the plan has no other region")])
     }
 
-    /// The target of a move that is ordered, and all that keeps it from beginning.
+    /// The target of a requested move, and all its denials.
     func judge(_ intent: Intent, _ state: ApplicationState) -> (target: RegionID?, denials: [Denial]) {
         let (target, denials) = bestTarget(for: intent)
         return (
@@ -44,14 +45,14 @@ extension Recovery {
         )
     }
 
-    /// While all is well, people can first remove what would leave customers without the application in the middle of the move. A
-    /// failover goes as far as it can.
+    /// Before a planned move, operators can first fix whatever would cause an outage halfway through. A failover goes
+    /// as far as it can.
     private func runbookDenials(
         _ cause: FailoverCause,
         _ state: ApplicationState,
         to target: RegionID?
     ) -> [Denial] {
-        // No one is there to override what denies a drill's way home.
+        // No operator is present to override a denial of a drill's failback.
         if case .failback(let order) = cause, order.drill != nil { return [] }
         guard cause.isPlanned, state.assignment.isActivated, cause.order?.overrides.contains(.readiness) != true,
             let scenario = state.plan.movingScenario(for: cause)
@@ -149,7 +150,8 @@ extension Recovery {
         )
     }
 
-    /// By the agents that can fence the database, which are on its host; by all of the region where none can.
+    /// Judged by the agents that can fence the database, which run on its host; if none can, by all agents of the
+    /// region.
     private func isHostUp(of database: String, in region: RegionID, _ state: ApplicationState) -> Bool {
         let agents = monitoring.agents.all(in: [region])
         let own = agents.filter { $0.hello?.hooks.contains(.fence, for: database) == true }
@@ -163,7 +165,7 @@ extension Recovery {
         rollback(to: target, state)?.loss ?? replicationLoss(in: target, state)
     }
 
-    /// The source may write until its last possible lease has ended and its fence has closed.
+    /// The source may write until its last possible lease has expired and its fence has closed.
     func replicationLoss(in target: RegionID, _ state: ApplicationState) -> LossEstimate? {
         let isHealthy = monitoring.standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
         return monitoring.loss(
@@ -187,7 +189,7 @@ extension Plan {
             .map { ReplicationView.Gauge(application: application, check: $0.id) }
     }
 
-    /// The databases that its runbooks make take writes.
+    /// The databases that its runbooks promote.
     var promotedDatabases: [String] {
         let actions = scenarios.filter(\.movesRegion).flatMap(\.runbook).map(\.action)
         let promotions = actions.filter { $0.databaseAction == .promote }
@@ -196,7 +198,7 @@ extension Plan {
 }
 
 extension Scenario {
-    /// The databases whose writes it ends by a step.
+    /// The databases that its runbook fences.
     var fencedDatabases: [String] {
         let fences = runbook.map(\.action).filter { $0.databaseAction == .fence }
         return Set(fences.compactMap { $0.with["database"]?.scalarText }).sorted()
@@ -209,14 +211,14 @@ extension AgentView {
         plan.gauges(of: database).contains { replication.primaries[$0]?.isFenced == false }
     }
 
-    /// Whether the agent's database follows no other server, as a measuring check has found.
+    /// Whether the agent's database is not a standby, according to a replication check.
     fileprivate func followsNobody(_ database: String, of plan: Plan) -> Bool {
         plan.gauges(of: database).contains { replication.primaries[$0] != nil }
     }
 }
 
 extension Recovery {
-    /// Databases that the application's runbooks are to promote there, but that follow no other server.
+    /// Databases that the application's runbooks would promote there, but that are not standbys.
     func databasesWithoutSource(in region: RegionID, _ state: ApplicationState) -> [String] {
         let seen = monitoring.agents.all(in: region, where: \.isConnected)
         return state.plan.promotedDatabases.filter { database in
@@ -225,9 +227,9 @@ extension Recovery {
         }
     }
 
-    /// How many other applications are being moved. A drill takes no place from a failover.
+    /// How many other applications are being moved. A drill does not take a failover slot.
     fileprivate func otherMoves(than application: ApplicationID) -> Int {
-        // Each of hundreds asks about all the others: their states are not copied.
+        // Hundreds of applications each scan all the others, so states are not copied.
         let (names, states) = (cluster.applications.keys, cluster.applications.values)
         return names.indices.count { index in
             guard names[index] != application else { return false }
@@ -239,8 +241,8 @@ extension Recovery {
 }
 
 extension Plan {
-    /// Whether this report from a target is in the way of a move. Backups grow old because their source is gone: that must not hold the
-    /// failover that it calls for (failure F11).
+    /// Whether this report from a target blocks a move. Backups go stale because their source is gone, which must not
+    /// block the resulting failover (failure F11).
     func holdsMoves(by report: CheckReport) -> Bool {
         let check = check(report.check)
         return report.status == .down && check?.isAboutPrecautions != true && check?.isOnlyForActive != true

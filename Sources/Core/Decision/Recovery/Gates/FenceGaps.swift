@@ -5,14 +5,15 @@ import OperatorAPI
 struct FenceGap: Hashable, Sendable {
     var agent: AgentID
     var region: RegionID
-    /// The agent's words: the client, and the fix.
+    /// The agent's description: the client, and the fix.
     var text: String
 
     var summary: String { "agent \(agent) in \(region): \(text)" }
 }
 
 extension Recovery {
-    /// Those of the active region outlast their agent's connection and this controller's process: they matter most when it is cut off.
+    /// Gaps in the active region survive agent disconnects and controller restarts: they matter most when it is cut
+    /// off.
     func fenceGaps(of state: ApplicationState) -> [FenceGap] {
         guard state.plan.fencing != .none else { return [] }
         let reported = monitoring.agents.allWithGaps.map { agent in

@@ -1,8 +1,9 @@
 import Domain
 
-/// All that the gates look at (safety contract, 3.2), for one move of one application to one target.
+/// The inputs of the gates (safety contract, 3.2) for one move of one application to one target.
 package struct GateInputs: Sendable {
-    /// The reason why nothing is moved since a restore; `nil` when a person has declared where the application is active.
+    /// The reason why nothing is moved since a restore; `nil` when an operator has declared where the application is
+    /// active.
     package var hold: String?
     package var freeze: Freeze?
     /// The defect of the applied plan; `nil` if it is valid.
@@ -14,7 +15,7 @@ package struct GateInputs: Sendable {
     /// The reason why another open execution of the application prevents the move; `nil` if none does.
     package var otherExecution: String?
     package var simultaneousFailovers: Int
-    /// Applications that go before this one, and are about to be moved too.
+    /// Applications of higher priority that are about to be moved too.
     package var placesKept: [ApplicationID]
     package var mostSimultaneousFailovers: Int
     package var application: ApplicationID
@@ -52,11 +53,11 @@ package struct TargetState: Hashable, Sendable {
     package var failingChecks: [CheckID]
     /// The last run of each of them passed: a few more, and they count as up.
     package var isRecovering: Bool
-    /// Databases that the runbook is to promote, but that follow no other server.
+    /// Databases that the runbook would promote, but that are not standbys.
     package var databasesWithoutSource: [String]
     /// It has an agent that can hold the lease, where the plan fences by leases.
     package var hasGuardian: Bool
-    /// Checks of web pages that have never been up behind its closed fence.
+    /// HTTP checks that have never been up behind its closed fence.
     package var pagesNeverUp: [CheckID] = []
     /// What a check that measures its lag warns of.
     package var lagWarning: String?
@@ -64,7 +65,7 @@ package struct TargetState: Hashable, Sendable {
     package var areDatabaseHostsUp = true
 }
 
-/// The gates before a failover, in the order in which they are listed to people.
+/// The gates before a failover, in the order in which they are listed to operators.
 package enum Gates {
     /// All present reasons against the move; empty when it may begin.
     package static func denials(_ inputs: GateInputs) -> [Denial] {
@@ -96,10 +97,11 @@ extension GateInputs {
     /// Checks fail while the target's database is fenced, so they say nothing against a rollback.
     private var isRollback: Bool { rollback != nil && cause.permitsRollback }
 
-    /// Whether a person decides when it is made. Drills decide that themselves, and keep the same distance as failovers.
+    /// Whether an operator chose the time of the move. Drills schedule themselves, and obey the same limits as
+    /// failovers.
     private var isAtWill: Bool { cause.order != nil && cause.drill == nil }
 
-    /// A person's order needs no mode and no cool-down. Whether a drill needs approval is for its own part of the plan to say.
+    /// An operator's command needs no approval and no cool-down. A drill's approval is configured in the drill itself.
     fileprivate var modeDenial: String? {
         guard cause.order == nil, mode == .approval, !isApproved else { return nil }
         return "the plan asks for approval; people are asked when nothing else holds the move"
@@ -212,7 +214,7 @@ extension GateInputs {
     fileprivate var readinessDenial: String? {
         guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else { return oldPrimaryDenial }
         guard !overrides(.readiness) else { return nil }
-        // Before all else that the same override would pass.
+        // Reported first, because the same override would also bypass the denials below.
         if let fenceGap {
             return """
                 the fence of \(source) has a gap, so both regions could take writes (\(fenceGap.summary)); once its database or those \
@@ -224,7 +226,7 @@ extension GateInputs {
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"
             let news = target.isRecovering ? ", but pass again: try again in a moment" : ""
-            // Most health pages ask the database, which Holdfast itself keeps closed.
+            // Most health endpoints query the database, which Holdfast itself keeps fenced.
             let cause = target.pagesNeverUp.first.map {
                 "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not, or only_active: true"
             }
@@ -247,7 +249,7 @@ extension GateInputs {
 }
 
 extension FailoverCause {
-    /// Whether an operator has accepted this loss by name; `nil` is one that is unknown.
+    /// Whether an operator has explicitly accepted this loss; `nil` means an unknown loss.
     func accepts(_ loss: LossEstimate?) -> Bool {
         guard let order else { return false }
         guard let loss else { return order.overrides.contains(.unknownLoss) }
@@ -273,6 +275,7 @@ extension OtherStandby {
 }
 
 extension Duration {
-    /// In whole minutes, and enough for the time that it takes to say it: what is lost grows while a region is silent.
+    /// In whole minutes, with a margin for the time it takes to run the command: the loss grows while a region is
+    /// silent.
     var withRoom: String { "\(wholeMilliseconds / 30_000 + 1)m" }
 }

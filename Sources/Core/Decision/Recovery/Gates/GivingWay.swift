@@ -1,10 +1,10 @@
 import Domain
 import Runbook
 
-// Taking over: the loss of a region goes before a lesser runbook that repairs something in it, and before a planned
-// move to it (safety contract, 3.2).
+// Preemption: a failover from a lost region takes precedence over a runbook that repairs something in that region, and
+// over a planned move to it (safety contract, 3.2).
 extension Recovery {
-    /// The reason why an open execution prevents the move; `nil` if none is open, or if the open one gives way.
+    /// Why an open execution blocks the move; `nil` if none is open, or if it can be preempted.
     func otherExecution(inTheWayOf intent: Intent, _ state: ApplicationState) -> String? {
         guard let open = cluster.openRecovery(of: intent.application), open.id != intent.preparation else {
             return nil
@@ -12,14 +12,14 @@ extension Recovery {
         guard givesWay(open, to: intent, state) else {
             return "execution \(open.id) has not ended; finish or abort it first"
         }
-        // An operator is not sent away to ask again: the commit waits instead.
+        // An operator need not retry the command: the commit waits instead.
         guard !isTakenOverByOrder(open, intent.cause, state) else { return nil }
         let awaited = awaitedTries(of: open, state)
         guard !awaited.isEmpty, !isPlanted(.takeOverWaitsForNobody) else { return nil }
         return "execution \(open.id) gives way, and \(awaited.joined(separator: ", ")) is being stopped"
     }
 
-    /// Whether the open execution gives way to the move.
+    /// Whether the move preempts the open execution.
     func isGivenWay(to intent: Intent, _ state: ApplicationState) -> Bool {
         cluster.openRecovery(of: intent.application).map { givesWay($0, to: intent, state) } ?? false
     }
@@ -31,14 +31,14 @@ extension Recovery {
             !isTakenOverByOrder(open, intent.cause, state),
             bestTarget(for: intent).denials.allSatisfy({ $0.gate == .otherExecution })
         else { return }
-        // A failover by order is wanted too: the end of a preparation then advises no other move.
+        // Marks an operator's failover as wanted too, so that the aborted preparation does not advise another move.
         moves.want(intent.application, at: now.instant)
         advance(open.id, .abortRequested(by: nil, reason: "\(intent.cause.summary) takes over"))
     }
 
-    /// Stops the move that an operator's proposal takes over.
+    /// Aborts the move that an operator's proposal preempts.
     ///
-    /// - Returns: whether hooks of it still run that the commit has to wait for.
+    /// - Returns: whether it still has running hooks that the commit must wait for.
     mutating func stopMove(givingWayTo proposal: Proposal, _ state: ApplicationState) -> Bool {
         guard let open = cluster.openRecovery(of: proposal.application),
             isTakenOverByOrder(open, proposal.cause, state)
@@ -49,14 +49,14 @@ extension Recovery {
         return cluster.openRecovery(of: proposal.application).map { !awaitedTries(of: $0, state).isEmpty } ?? false
     }
 
-    /// An operator's failover takes over from any move whose target is lost, and a rollback from any move.
+    /// An operator's failover preempts any move whose target is lost, and a rollback preempts any move.
     private func isTakenOverByOrder(_ execution: Execution, _ cause: FailoverCause, _ state: ApplicationState) -> Bool {
         guard case .failover = cause, execution.state.header.isMove else { return false }
         let targets = state.plan.targets(from: state.assignment.region)
         return isActiveRegionLost(state) || cause.permitsRollback && targets.contains { rollback(to: $0, state) != nil }
     }
 
-    /// The epoch has moved: the execution that gave way ends in the same transaction, and names the steps that it
+    /// The epoch has moved: the execution that was preempted ends in the same transaction, and names the steps that it
     /// leaves in doubt (rule S4).
     mutating func endWhatGivesWay(in application: ApplicationID, to epoch: Epoch) {
         guard let open = cluster.openExecution(of: application) else { return }
@@ -64,9 +64,9 @@ extension Recovery {
         hooks.forget(open.id)
     }
 
-    /// True for a runbook that moves nothing, and for a planned move to the region that has failed since. A failover's
-    /// own execution does not give way: the cool-down decides there, or the person who ordered it (rule S5). What only prepares a
-    /// move gives way to every failover, also to one that a person orders.
+    /// True for a runbook that moves nothing, and for a planned move to a region that has since failed. A failover's
+    /// own execution is not preempted: there the cool-down decides, or the operator who requested it (rule S5). A
+    /// move's preparation is preempted by every failover, including an operator's.
     private func givesWay(_ execution: Execution, to intent: Intent, _ state: ApplicationState) -> Bool {
         let header = execution.state.header
         if header.preparing != nil { return !intent.cause.isPlanned }
@@ -75,8 +75,8 @@ extension Recovery {
         return header.kind == .manual && header.epoch == state.assignment.epoch && state.movedBy?.isPlanned == true
     }
 
-    /// The hooks under way that still may act, and can be heard of. Agents of the lost region that are silent are not waited
-    /// for: they are fenced before the epoch moves, and every later order of the old epoch is refused.
+    /// The running hooks that may still act and whose result can still arrive. Silent agents of the lost region are not
+    /// waited for: they are fenced before the epoch moves, and every later request of the old epoch is refused.
     private func awaitedTries(of execution: Execution, _ state: ApplicationState) -> [String] {
         execution.state.steps.filter(\.isRunning).compactMap { progress in
             guard let agent = progress.agent, let view = monitoring.agents[agent] else { return nil }
@@ -88,11 +88,11 @@ extension Recovery {
     }
 }
 
-// Priority: the verdict on one region does not reach all applications in the same instant. The first ones to have it
-// must not take the places of applications with a higher priority (safety contract, 3.2; failure F10).
+// Priority: the verdict on one region does not reach all applications in the same instant. Those that get it first must
+// not take the failover slots of applications with a higher priority (safety contract, 3.2; failure F10).
 extension Recovery {
-    /// The applications that go before this one, are active in the same region, and will be moved in a moment if nothing
-    /// changes; no more than could matter. After that time their places are free for others.
+    /// The applications of higher priority that are active in the same region and about to be moved; at most as many as
+    /// there are slots. After `longestSpread`, their slots are released.
     func placesKept(from intent: Intent, _ state: ApplicationState) -> [ApplicationID] {
         guard intent.cause.order == nil, !intent.isProposed, !intent.isAboutPlaces, !isPlanted(.placesAreNotKept),
             let until = moves.since[intent.application].map({ $0 + longestSpread(in: state.assignment.region) }
@@ -109,15 +109,16 @@ extension Recovery {
         return kept
     }
 
-    /// Verdicts on one failure of the region lie no farther apart. With checks that are seldom run, the others do not wait that long.
+    /// The longest time between verdicts on one failure of the region. Capped, so that infrequent checks do not delay
+    /// others.
     private func longestSpread(in region: RegionID) -> Duration {
         let states = cluster.applications.values
         let own = states.indices.lazy.filter { states[$0].assignment.region == region }
         return min(own.map { states[$0].plan.longestSpread }.max() ?? .zero, .seconds(10))
     }
 
-    /// Whether only its verdict is missing: from the majority, or from this controller, which may reach its own a moment later
-    /// than the others. If another gate holds it, no place is reserved.
+    /// Whether only its verdict is missing: from the majority, or from this controller, which may reach its own a
+    /// moment later than the others. If another gate holds it, no slot is reserved.
     private func isAboutToMove(_ application: ApplicationID, from region: RegionID, by deadline: Instant) -> Bool {
         guard let state = cluster.applications[application], state.assignment.region == region,
             state.openProposal == nil, let (scenario, verdict) = suspicion(of: state, by: deadline)
@@ -148,7 +149,8 @@ extension Recovery {
 }
 
 extension Plan {
-    /// Agents look at different moments, a look at what is gone takes as long as it may, and then the next report tells.
+    /// Agents probe at different times, a probe of a dead target takes its full timeout, and then the next report
+    /// carries it.
     fileprivate var longestSpread: Duration {
         (checks.filter(\.isVantageCritical).map { $0.every + $0.timeout }.max() ?? .zero) + detection.reportEvery
     }

@@ -10,7 +10,7 @@ extension Recovery {
         let losses = regions.map { (region: $0, loss: loss(in: $0, state)?.loss) }
         let least = losses.filter { $0.loss != nil }.min { $0.loss ?? .zero < $1.loss ?? .zero }
         let best = losses.first { region, loss in
-            // Checks that report no positions tell only by their lag.
+            // Checks that report no WAL positions are compared by lag alone.
             let lags = least?.loss.map { least in loss.map { $0 > least + state.plan.longestSampleAge } ?? true }
             return lags != true
                 && !monitoring.otherStandbys(than: region, of: state).contains {

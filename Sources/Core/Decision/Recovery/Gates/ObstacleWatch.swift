@@ -1,17 +1,17 @@
 import Domain
 import OperatorAPI
 
-/// What would stop the next failover of each application, as the leader has found it.
+/// The obstacles to each application's next failover, as found by the leader.
 struct ObstacleWatch: Sendable {
-    /// When the next application is looked at: one after the other, because each look visits all agents.
+    /// When the next application is checked. They are checked one at a time, because each check visits all agents.
     fileprivate(set) var dueAt = Instant.boot
     /// Those that are left in this round.
     fileprivate var round: [ApplicationID] = []
-    /// What only a person ends; nothing for an application that this leader has not looked at yet.
+    /// The obstacles that only an operator can clear; no entry for an application that this leader has not checked yet.
     fileprivate var found: [ApplicationID: [StandingObstacle]] = [:]
 
-    /// What two looks have found: just after a move, agents have not seen everything yet. Whether a move is unfinished is known at any
-    /// time: by now it may have ended.
+    /// The obstacles found by two consecutive checks: just after a move, agents have not seen everything yet. An
+    /// unfinished move is left out, because its current state is always known and it may have ended since.
     func obstacles(of application: ApplicationID) -> [ReadinessView.Obstacle] {
         found[application, default: []].filter { !$0.isNew && $0.found.kind != .unfinishedMove }.map(\.found.view)
     }
@@ -19,9 +19,9 @@ struct ObstacleWatch: Sendable {
 
 private struct StandingObstacle {
     var found: FoundObstacle
-    /// When one of its kind was first found, in whatever words.
+    /// When an obstacle of this kind was first found, whatever its text.
     var since: Instant
-    /// The last look has found it in other words, or not at all.
+    /// The previous check found it with different text, or not at all.
     var isNew: Bool
 }
 
@@ -34,7 +34,7 @@ private struct NewObstacle {
     var text: String { "\(application): \(summary)" }
 }
 
-// People are paged when a failover would not succeed: an obstacle is to be found by day, not by the failover.
+// Pages when a failover would not succeed, so that an obstacle is found beforehand and not by the failover.
 extension Recovery {
     /// Pages when healthy applications could not be failed over for a while.
     mutating func watchObstacles() {
@@ -52,7 +52,8 @@ extension Recovery {
     private mutating func look(at state: ApplicationState) {
         let application = state.plan.application
         let before = obstacleWatch.found[application]
-        // Of a region in trouble people know already, and a freeze is for maintenance. What is left afterwards is news then.
+        // An unhealthy region is already paged, and a freeze means maintenance. Whatever remains afterwards counts as
+        // new.
         guard monitoring.isWell(state), cluster.freeze(of: application, at: now.wall) == nil else {
             obstacleWatch.found[application] = before?.map {
                 StandingObstacle(found: $0.found, since: now.instant, isNew: true)
@@ -70,12 +71,13 @@ extension Recovery {
         }
     }
 
-    /// Whether it follows from the trouble of a region that people were paged about: of the one that a failover has left, above all.
+    /// Whether it follows from a regional incident that was already paged, typically of the region that a failover has
+    /// left.
     private func isKnown(_ obstacle: FoundObstacle, _ application: ApplicationID) -> Bool {
         obstacle.regions.contains { cluster.openIncident(about: .region($0, application)) != nil }
     }
 
-    /// The earliest time at which it is known that something was in the way. The incident has that of earlier leaders.
+    /// The earliest known time at which something blocked a failover. The incident has the times of earlier leaders.
     func obstructedSince(_ state: ApplicationState) -> Timestamp? {
         let application = state.plan.application
         let found = obstacleWatch.found[application]?.map(\.since).min().map { now.wall + ($0 - now.instant) }
@@ -85,7 +87,7 @@ extension Recovery {
     }
 
     private static var interval: Duration { .seconds(30) }
-    /// By then a host that was restarted is back, and a person who applies a plan has gone on.
+    /// By then a restarted host is back, and an operator who applied a plan has done the next steps.
     private static var patience: Duration { .seconds(300) }
 
     /// One page for all applications: they often have the same obstacle.
@@ -100,7 +102,7 @@ extension Recovery {
         }
         news.removeAll { cluster.hasReported($0.fact, about: .obstacles) }
         guard news.isEmpty else { return page(about: news) }
-        // A new leader has to look at them first.
+        // A new leader has to check them first.
         guard let told = cluster.openIncident(about: .obstacles)?.applications,
             told.allSatisfy({ found[$0]?.isEmpty ?? (cluster.applications[$0] == nil) })
         else { return }

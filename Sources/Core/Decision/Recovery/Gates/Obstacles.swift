@@ -16,10 +16,10 @@ struct FoundObstacle: Hashable {
         case lastGrant
         case shortfall
 
-        /// It stays until a person changes something, and nothing else pages about it.
+        /// It stays until an operator changes something, and nothing else pages about it.
         var isLasting: Bool {
             switch self {
-            // People are paged about the exposure, the store and the shortfalls themselves. A last grant expires.
+            // The exposure, the store and shortfalls have pages of their own. A hand-over grant expires.
             case .gate(.dataLoss), .store, .shortfall, .lastGrant: false
             case .gate(.restored), .gate(.freeze), .gate(.otherExecution): false
             case .gate(.plan), .gate(.mode), .gate(.coolDown), .gate(.simultaneousFailovers), .gate(.targetHealth),
@@ -44,7 +44,7 @@ struct FoundObstacle: Hashable {
 
     var kind: Kind
     var view: ReadinessView.Obstacle
-    /// The regions whose trouble it may follow from.
+    /// The regions whose faults may be its cause.
     var regions: [RegionID]
 
     init(_ kind: Kind, _ view: ReadinessView.Obstacle, regions: [RegionID] = []) {
@@ -54,7 +54,7 @@ struct FoundObstacle: Hashable {
     }
 }
 
-// Whether a failover of the active region would succeed now, for people who ask and for ``ObstacleWatch``.
+// Whether a failover of the active region would succeed now, for operators who ask and for ``ObstacleWatch``.
 extension Recovery {
     func readiness(of state: ApplicationState) -> ReadinessView {
         let (target, found) = obstacles(toFailoverOf: state)
@@ -72,7 +72,7 @@ extension Recovery {
         )
     }
 
-    /// Why what agents have reported does not tell yet whether a failover would succeed; `nil` if it does.
+    /// Why the agents' reports do not yet show whether a failover would succeed; `nil` if they do.
     private func doubt(about state: ApplicationState, to target: RegionID?) -> String? {
         let detection = state.plan.detection
         guard now.instant - (context.leadsSince ?? context.startedAt) >= detection.silenceAfter + detection.confirm
@@ -90,8 +90,8 @@ extension Recovery {
             .map { "\($0) is not judged yet" }
     }
 
-    /// After a move, agents see the new source and the new standby at different moments. The loss may be known by the first look, and
-    /// unknown again by the second, until each has looked twice.
+    /// After a move, agents see the new source and the new standby at different times. The loss may be known after one
+    /// sample and unknown again after the next, until each agent has sampled twice.
     private func doubt(afterMoveOf state: ApplicationState) -> String? {
         guard state.plan.objectives.rpo != nil, let slowest = state.plan.gauges(of: .replicationLag).map(\.every).max(),
             let end = cluster.presentMove(of: state)?.state.endedAt, end <= now.wall
@@ -100,7 +100,7 @@ extension Recovery {
         return rest > .zero ? "it has just moved, and its standby is measured for \(rest.roundedUp.text) more" : nil
     }
 
-    /// What is wrong in a target that stands in the way, in the words of the first agents that see it.
+    /// The faults of a target that blocks the move, as reported by the first few agents that see them.
     private func faults(behind found: [FoundObstacle], in target: RegionID?, _ state: ApplicationState) -> [String] {
         guard let target, found.contains(where: { $0.regions.contains(target) }) else { return [] }
         let faults = monitoring.agents.all(in: target, where: \.isConnected).flatMap { agent in
@@ -144,9 +144,9 @@ extension Recovery {
         return ["no automatic failover before \(next), the end of the cool-down; \(advice)"]
     }
 
-    // MARK: Finding them
+    // MARK: Finding obstacles
 
-    /// The first region that a failover could go to, and what would stop it; if none is open, what stops it on the way to each.
+    /// The first region that a failover could go to, and its obstacles; if the gates deny all, the denials for each.
     func obstacles(toFailoverOf state: ApplicationState) -> (target: RegionID?, found: [FoundObstacle]) {
         let cause = FailoverCause.failover(Attribution(by: "", reason: ""))
         let targets = state.plan.targets(from: state.assignment.region)
@@ -175,16 +175,15 @@ extension Recovery {
         return (target, found.enumerated().filter { found.firstIndex(of: $1) == $0 }.map(\.element))
     }
 
-    /// What the runbook would stop at, or leave customers without the application for: the same for those who ask whether all is ready, for
-    /// dry runs and for moves.
+    /// What would stop the runbook or cause an outage during it. Shared by readiness queries, dry runs and moves.
     func obstacles(inRunbookOf scenario: Scenario, _ state: ApplicationState, to target: RegionID?) -> [FoundObstacle] {
         adoptions(state) + runbookObstacles(scenario, state, in: target) + troubledRecords(state)
             + unopenedTableFences(state, in: target) + shortfalls(of: state) { $0.dns != nil }
     }
 
-    /// What was last seen of DNS may be newer than the last try of the key.
+    /// The last DNS observation may be newer than the last probe of the key.
     private func troubledRecords(_ state: ApplicationState) -> [FoundObstacle] {
-        // Before that, records are meant to lead elsewhere.
+        // Before activation, the records are expected to point elsewhere.
         guard state.assignment.isActivated else { return [] }
         return state.plan.dns.compactMap { cluster.openIncident(about: .dns($0.id, state.plan.application)) }
             .map { incident in
@@ -234,7 +233,7 @@ extension Recovery {
         let votes = monitoring.assessment(of: region, for: state.plan.application)?.votes ?? []
         let found = unseen(region, by: votes)
         guard found.isEmpty else { return found }
-        // An agent's word that a region is up always counts; that it is down, only while it sees a third one up.
+        // An agent's up vote always counts; its down vote only while it sees a third region up.
         let whenDown = votes.map { vote in
             guard vote.vote == .up, !seesThirdRegion(from: vote.region, state) else { return vote }
             return Assessment.VantageRegion(
@@ -291,7 +290,7 @@ extension Recovery {
         return Lint.obstacles(to: plan, facts: monitoring.equipment(for: plan))
     }
 
-    /// Hooks that only agents have which are gone; one that may be about to return is waited for.
+    /// Hooks whose agents are all gone. An agent that may be about to return is waited for.
     private func hooksOfLostAgents(
         _ scenario: Scenario,
         _ state: ApplicationState,
@@ -312,7 +311,7 @@ extension Recovery {
         return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast agents")))]
     }
 
-    /// What controllers could not do for the application; people are told of it separately.
+    /// The dependency probes that failed on controllers for the application; they are paged separately.
     private func shortfalls(of state: ApplicationState, where counts: (Shortfall) -> Bool) -> [FoundObstacle] {
         snapshot.controllerSet.everyone.flatMap { controller in
             (snapshot.publications[controller]?.shortfalls ?? [])
@@ -337,7 +336,8 @@ extension DivergenceView {
 }
 
 extension Recovery {
-    /// What comes before everything else where a move ended too early: no server may take writes yet that others could follow.
+    /// An unfinished move takes precedence over all other obstacles: there may be no primary yet for standbys to
+    /// follow.
     func unfinished(_ state: ApplicationState) -> ReadinessView.Obstacle? {
         cluster.unfinishedMove(of: state).map {
             .init("the move to \($0.target) is not finished", remedy: state.finishingRemedy)

@@ -4,8 +4,8 @@ import Runbook
 
 /// Whether the controllers and the members of etcd that outlive the active region could fail an application over.
 ///
-/// The controller that is asked may be lost with the region. So this goes by what each controller publishes of itself
-/// (``ControllerHealth``). One of an older version publishes nothing of it, and is trusted.
+/// The controller that is asked may be lost with the region. So the analysis uses what each controller publishes of
+/// itself (``ControllerHealth``). One of an older version publishes nothing of it, and is trusted.
 struct RegionLossAnalysis {
     private let monitoring: Monitoring
     private let state: ApplicationState
@@ -117,7 +117,7 @@ struct RegionLossAnalysis {
         let stored = snapshot.handOvers[controller]?.entries.first {
             $0.application == application && $0.epoch == state.assignment.epoch
         }
-        // An older version does not say whether the guardian has replaced it.
+        // An older version does not say whether the lease holder has replaced it.
         let awaited = monitoring.health(of: controller)?.awaitedGrants ?? stored.map { [AwaitedGrant($0)] } ?? []
         guard let grant = awaited.first(where: { $0.application == application }) else { return [] }
         return found(
@@ -153,7 +153,7 @@ struct RegionLossAnalysis {
         monitoring.health(of: controller)?.hears(agent.id, in: agent.region) != false
     }
 
-    /// An agent that has never said here what it has may be a guardian.
+    /// An agent that has never sent this controller a hello may be a lease holder.
     private func withoutLease(_ agents: [AgentView]) -> [FoundObstacle] {
         guard state.plan.fencing == .lease else { return [] }
         let lacking = agents.filter { agent in
