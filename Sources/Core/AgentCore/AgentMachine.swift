@@ -18,7 +18,7 @@ package struct AgentMachine: Sendable {
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
     /// The controller that requested each hook, and so receives its result.
-    private var hookOwners: [HookKey: (controller: ControllerID, order: HookRequest)] = [:]
+    private var hookOwners: [HookKey: (controller: ControllerID, request: HookRequest)] = [:]
     private var promotions: [ApplicationID: Set<HookName>] = [:]
 
     package init(_ settings: AgentSettings) {
@@ -58,7 +58,7 @@ package struct AgentMachine: Sendable {
         case .connected: return report(at: now)
         case .received(let controller, let message): return handle(message, from: controller, at: now)
         case .checkEnded(let key, let observation): return note(observation, of: key, at: now)
-        case .guardianTold(let application, let event): return inform(guardianOf: application, event, at: now)
+        case .guardianTold(let application, let event): return inform(leaseHolderOf: application, event, at: now)
         case .hookPrinted(let output): return [.send(.hookOutput(output), to: hookOwners[output.key]?.controller)]
         case .hookEnded(let status): return finish(status, at: now)
         case .promotionsChanged(let hooks):
@@ -86,13 +86,13 @@ package struct AgentMachine: Sendable {
     }
 
     private mutating func start(_ application: ApplicationID, at now: Instant) -> [Effect] {
-        let orders = guardians[application]?.start(at: now) ?? []
-        return carryOut(orders, of: application)
+        let holderEffects = guardians[application]?.start(at: now) ?? []
+        return carryOut(holderEffects, of: application)
     }
 
     private mutating func tick(at now: Instant) -> [Effect] {
         var effects: [Effect] = []
-        for application in guardians.keys { effects += inform(guardianOf: application, .woken, at: now) }
+        for application in guardians.keys { effects += inform(leaseHolderOf: application, .woken, at: now) }
         effects += closeAgainWhatIsDue(at: now)
         for key in dueChecks(at: now) { effects += run(key, at: now) }
         if let reportDue, reportDue <= now { effects += report(at: now) }
@@ -104,7 +104,7 @@ package struct AgentMachine: Sendable {
         let checks = checks.values
         var next = reportDue ?? now + reportEvery
         for index in checks.indices where !checks[index].isRunning { next = min(next, checks[index].due) }
-        for guardian in guardians.values { next = min(next, guardian.leaseEnd(at: now) ?? next) }
+        for leaseHolder in guardians.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
         for watch in watches.values { next = min(next, watch.due ?? next) }
         return next
     }
@@ -143,8 +143,8 @@ package struct AgentMachine: Sendable {
 
     private var hostReport: HostReport {
         var report = host
-        for guardian in guardians.values where guardian.timesFoundOpen > 0 {
-            report.fencesFoundOpen[guardian.application] = UInt64(guardian.timesFoundOpen)
+        for leaseHolder in guardians.values where leaseHolder.timesFoundOpen > 0 {
+            report.fencesFoundOpen[leaseHolder.application] = UInt64(leaseHolder.timesFoundOpen)
         }
         return report
     }
@@ -219,7 +219,7 @@ package struct AgentMachine: Sendable {
     /// report per change would keep controllers from granting. So after the first, an agent with many checks batches
     /// further changes for one millisecond per check.
     private mutating func reportChange(at now: Instant) -> [Effect] {
-        guard checks.count > Self.mostUngatheredChecks, now < nextChangeReport else {
+        guard checks.count > Self.maxUnbatchedChecks, now < nextChangeReport else {
             nextChangeReport = now + .milliseconds(checks.count)
             return report(at: now)
         }
@@ -227,7 +227,7 @@ package struct AgentMachine: Sendable {
         return []
     }
 
-    private static var mostUngatheredChecks: Int { 100 }
+    private static var maxUnbatchedChecks: Int { 100 }
 
     private mutating func note(_ measured: HostReport, at now: Instant) -> [Effect] {
         host.loopLag = max(host.loopLag, measured.loopLag)
@@ -251,7 +251,7 @@ package struct AgentMachine: Sendable {
         case .assignment(let assignment):
             adopt(assignment, at: now)
             return tick(at: now)
-        case .hookOrder(let order): return handle(order, from: controller, at: now)
+        case .hookOrder(let request): return handle(request, from: controller, at: now)
         case .hookStop(let key): return [.stopHook(key)]
         case .refusal: return []
         }
@@ -269,7 +269,7 @@ package struct AgentMachine: Sendable {
             var answer = answer
             answer.awaitedPromotions.removeAll { promotions[answer.application]?.contains($0) != true }
             return inform(
-                guardianOf: answer.application,
+                leaseHolderOf: answer.application,
                 .answered(controller: controller, report: ack.number, answer),
                 at: now
             )
@@ -278,49 +278,49 @@ package struct AgentMachine: Sendable {
     }
 
     /// Why a hook request is stale and must not run or continue (rule S3); `nil` if it may.
-    package func refusal(of order: HookRequest) -> Refusal? {
-        order.refusal(by: seen[order.application] ?? HighestSeen(application: order.application))
+    package func refusal(of request: HookRequest) -> Refusal? {
+        request.refusal(by: seen[request.application] ?? HighestSeen(application: request.application))
     }
 
     /// The leader's first hook request may announce a new epoch before any ack does.
-    private mutating func handle(_ order: HookRequest, from controller: ControllerID, at now: Instant) -> [Effect] {
-        var known = seen[order.application] ?? HighestSeen(application: order.application)
-        if let refusal = refusal(of: order) {
-            return [.send(.hookStatus(HookStatus(key: order.key, state: .refused(refusal))), to: controller)]
+    private mutating func handle(_ request: HookRequest, from controller: ControllerID, at now: Instant) -> [Effect] {
+        var known = seen[request.application] ?? HighestSeen(application: request.application)
+        if let refusal = refusal(of: request) {
+            return [.send(.hookStatus(HookStatus(key: request.key, state: .refused(refusal))), to: controller)]
         }
-        hookOwners[order.key] = (controller, order)
-        guard order.term > known.term || order.epoch > known.epoch else { return [.carryOut(order)] }
-        let hasBegun = order.epoch > known.epoch && guardians[order.application] != nil
-        known.term = order.term
-        known.epoch = max(known.epoch, order.epoch)
-        seen[order.application] = known
-        return [.remember(known), .carryOut(order)] + (hasBegun ? reportBetween(at: now) : [])
+        hookOwners[request.key] = (controller, request)
+        guard request.term > known.term || request.epoch > known.epoch else { return [.carryOut(request)] }
+        let hasBegun = request.epoch > known.epoch && guardians[request.application] != nil
+        known.term = request.term
+        known.epoch = max(known.epoch, request.epoch)
+        seen[request.application] = known
+        return [.remember(known), .carryOut(request)] + (hasBegun ? reportBetween(at: now) : [])
     }
 
     /// The step after a promotion may need the fenced ports, so a promotion ends only when they are open.
     private mutating func finish(_ status: HookStatus, at now: Instant) -> [Effect] {
         let owner = hookOwners[status.key]
         if status.state != .running { hookOwners[status.key] = nil }
-        guard case .succeeded = status.state, let order = owner?.order,
-            promotions[order.application]?.contains(order.hook) == true
+        guard case .succeeded = status.state, let request = owner?.request,
+            promotions[request.application]?.contains(request.hook) == true
         else { return [.send(.hookStatus(status), to: owner?.controller)] }
-        return inform(guardianOf: order.application, .promoted(order.hook, order.epoch), at: now)
-            + [.sendAfterFence(order.application, .hookStatus(status), to: owner?.controller)]
+        return inform(leaseHolderOf: request.application, .promoted(request.hook, request.epoch), at: now)
+            + [.sendAfterFence(request.application, .hookStatus(status), to: owner?.controller)]
     }
 
     // MARK: Lease holders
 
     private mutating func inform(
-        guardianOf application: ApplicationID,
+        leaseHolderOf application: ApplicationID,
         _ event: LeaseHolder.Event,
         at now: Instant
     ) -> [Effect] {
-        let informed = guardians.change(application) { guardian in
-            let before = guardian.fenceState
-            return (before, orders: guardian.handle(event, at: now), after: guardian.fenceState)
+        let informed = guardians.change(application) { leaseHolder in
+            let before = leaseHolder.fenceState
+            return (before, holderEffects: leaseHolder.handle(event, at: now), after: leaseHolder.fenceState)
         }
-        guard let (before, orders, after) = informed else { return [] }
-        let effects = carryOut(orders, of: application)
+        guard let (before, holderEffects, after) = informed else { return [] }
+        let effects = carryOut(holderEffects, of: application)
         watches.change(application) { $0.follow(after, from: before, at: now) }
         // Reported at once: a controller waits for it before voting, and an operator before the next step.
         return before == after ? effects : effects + reportFence(of: application, at: now)
@@ -333,9 +333,9 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    private mutating func carryOut(_ orders: [LeaseHolder.Effect], of application: ApplicationID) -> [Effect] {
-        orders.compactMap { order in
-            switch order {
+    private mutating func carryOut(_ holderEffects: [LeaseHolder.Effect], of application: ApplicationID) -> [Effect] {
+        holderEffects.compactMap { effect in
+            switch effect {
             case .remember(let epoch): return remember(epoch, of: application)
             case .saveLeaseForSuccessor(let lease): return .saveLeaseForSuccessor(lease, of: application)
             case .close: return .close(application)
@@ -358,7 +358,7 @@ package struct AgentMachine: Sendable {
     /// A closed fence may be opened from outside: a packet filter is flushed, a service is started by hand.
     private mutating func closeAgainWhatIsDue(at now: Instant) -> [Effect] {
         watches.keys.compactMap { application in
-            watches.change(application) { $0.takeTurn(at: now) } == true ? .closeAgain(application) : nil
+            watches.change(application) { $0.takeIfDue(at: now) } == true ? .closeAgain(application) : nil
         }
     }
 
@@ -372,7 +372,7 @@ package struct AgentMachine: Sendable {
             return []
         case .wasOpen:
             watches[application]?.hasClosedAgain(at: now)
-            return inform(guardianOf: application, .fenceFoundOpen, at: now)
+            return inform(leaseHolderOf: application, .fenceFoundOpen, at: now)
         case .failed:
             watches[application]?.hasFailed(at: now)
             return []
@@ -381,7 +381,7 @@ package struct AgentMachine: Sendable {
 
     /// The host was paused: meanwhile no lease timer ran and no fence was monitored.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
-        let fencing = guardians.keys.flatMap { inform(guardianOf: $0, .hostPaused, at: now) }
+        let fencing = guardians.keys.flatMap { inform(leaseHolderOf: $0, .hostPaused, at: now) }
         for application in watches.keys { watches[application]?.bringForward(to: now) }
         return fencing + closeAgainWhatIsDue(at: now)
     }
@@ -419,7 +419,7 @@ struct FenceWatch: Sendable {
     }
 
     /// Whether to close the fence again now. Returns true only once until that attempt has ended.
-    mutating func takeTurn(at now: Instant) -> Bool {
+    mutating func takeIfDue(at now: Instant) -> Bool {
         guard let due, due <= now else { return false }
         self.due = nil
         return true

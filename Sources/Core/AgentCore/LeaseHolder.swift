@@ -72,10 +72,10 @@ package struct LeaseHolder: Sendable {
     private var sentAt: [ReportNumber: Instant] = [:]
     /// Only answers to this report and later ones count: earlier reports predate the fencing.
     private(set) var firstCountingReport: ReportNumber = 1
-    private var promisedUntil: Instant?
+    private var requestedUntil: Instant?
     /// The deadline that the fence has confirmed. One that was only requested may not have reached the kernel.
     private var confirmedUntil = Instant.boot
-    private var closings = ClosingLog()
+    private var closings = FenceClosingHistory()
     private var promotions = AwaitedPromotions()
 
     /// Starts fenced, unless the previous process saved a lease that is still valid.
@@ -218,30 +218,32 @@ package struct LeaseHolder: Sendable {
     private mutating func lift(until end: Instant, at now: Instant) -> [Effect] {
         fenceState = promotions.isWaiting(in: highestEpoch) ? .withheld : .opening
         let promise = min(end, now + LeaseTerms.longestPromise)
-        promisedUntil = promise
-        guard fenceState == .opening else { return [.saveLeaseForSuccessor(bequest(at: now)), .wake(at: promise)] }
-        return [.saveLeaseForSuccessor(bequest(at: now)), .open(until: promise), .wake(at: promise)]
+        requestedUntil = promise
+        guard fenceState == .opening else {
+            return [.saveLeaseForSuccessor(inheritableLease(at: now)), .wake(at: promise)]
+        }
+        return [.saveLeaseForSuccessor(inheritableLease(at: now)), .open(until: promise), .wake(at: promise)]
     }
 
     /// A long lease is passed to the fence in slices, the next one when a third of the current slice has elapsed.
     private func isDue(until end: Instant, at now: Instant) -> Bool {
-        let promised = promisedUntil ?? .boot
+        let promised = requestedUntil ?? .boot
         return end <= now + LeaseTerms.longestPromise
             ? end > promised : now + LeaseTerms.longestPromise * 2 / 3 >= promised
     }
 
     private mutating func stay(open end: Instant, at now: Instant) -> [Effect] {
-        guard isDue(until: end, at: now) else { return [.wake(at: min(end, promisedUntil ?? .boot))] }
+        guard isDue(until: end, at: now) else { return [.wake(at: min(end, requestedUntil ?? .boot))] }
         let promise = min(end, now + LeaseTerms.longestPromise)
-        promisedUntil = promise
-        return [.saveLeaseForSuccessor(bequest(at: now)), .extend(until: promise), .wake(at: promise)]
+        requestedUntil = promise
+        return [.saveLeaseForSuccessor(inheritableLease(at: now)), .extend(until: promise), .wake(at: promise)]
     }
 
     /// Closing waits for no disk. But the fence counts as closed only after the stored lease is removed, so that no successor opens it
     /// again: `fenceClosed` is reported after both.
     private mutating func fence() -> [Effect] {
         fenceState = .closing
-        (promisedUntil, confirmedUntil) = (nil, .boot)
+        (requestedUntil, confirmedUntil) = (nil, .boot)
         return [.close, .saveLeaseForSuccessor(nil)]
     }
 
@@ -366,7 +368,7 @@ extension LeaseHolder {
     }
 
     /// The part of the lease that a successor of this process may continue.
-    func bequest(at now: Instant) -> InheritedLease? {
+    func inheritableLease(at now: Instant) -> InheritedLease? {
         guard let controllerSet else { return nil }
         let held = grants.filter { $0.value.epoch == highestEpoch && $0.value.proposalsOver >= proposalHeard }
         return InheritedLease(

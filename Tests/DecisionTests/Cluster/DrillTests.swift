@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test func inTroubleNoneBegins() throws {
-        let cluster = Cluster.drilled(isWell: false)
+        let cluster = Cluster.drilled(isKnownHealthy: false)
         cluster.run(for: .seconds(60))
         #expect(cluster.verdict("a") == .degraded && cluster.drills.isEmpty)
         let refused = cluster.ask(.drill("restore", application: "app", reason: "now"))
@@ -246,10 +246,10 @@ extension Plan {
 
 extension Cluster {
     /// Just before its first drill is due.
-    fileprivate static func drilled(_ plan: Plan = .drilled(), isWell: Bool = true) -> Cluster {
+    fileprivate static func drilled(_ plan: Plan = .drilled(), isKnownHealthy: Bool = true) -> Cluster {
         let cluster = Cluster()
         cluster.serving = ["a", "b"]
-        cluster.unready = isWell ? [] : ["a"]
+        cluster.unready = isKnownHealthy ? [] : ["a"]
         for region in ["a", "b", "c"] as [RegionID] {
             for number in 1...2 { cluster.addAgent(AgentID("\(region)\(number)"), in: region) }
         }

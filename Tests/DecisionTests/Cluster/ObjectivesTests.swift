@@ -33,8 +33,8 @@ import Testing
     @Test func anUnmeasuredLossDiffersFromAnUnreportedOne() throws {
         let unmeasured = try objectives(Cluster.healthy())
         #expect(!unmeasured.isLossMeasured && unmeasured.targets.map(\.loss) == [nil])
-        let untold = try objectives(Cluster.healthy(.measured()))
-        #expect(untold.isLossMeasured && untold.targets.map(\.loss) == [nil])
+        let unnotified = try objectives(Cluster.healthy(.measured()))
+        #expect(unnotified.isLossMeasured && unnotified.targets.map(\.loss) == [nil])
     }
 
     @Test func theNextMoveIsExpectedToTakeAsLongAsTheLast() throws {

@@ -98,7 +98,7 @@ import Testing
         )
         view.take(AgentReport(process: 1, number: 1, checks: [check]), as: "c1", at: .at(1)) { _ in true }
         #expect(view.notRunSince.count == 1)
-        view.pulse.observerSince = nil
+        view.liveness.observerSince = nil
         view.take(AgentReport(process: 1, number: 2, checks: [check]), as: "c1", at: .at(2)) { _ in true }
         #expect(view.notRunSince.isEmpty)
     }

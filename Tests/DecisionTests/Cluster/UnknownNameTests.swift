@@ -59,8 +59,8 @@ import Testing
 
     @Test(arguments: [OperatorAnswer.Outcome.done, .failed, .usage, .refused, .noQuorumOrLeader])
     func onlyRefusalsAreToldOfWrongNames(outcome: OperatorAnswer.Outcome) {
-        let isTold = ClusterState().unknownName(in: .acknowledge("INC-1"), outcome) != nil
-        #expect(isTold == [.usage, .refused].contains(outcome))
+        let hasDNSIncident = ClusterState().unknownName(in: .acknowledge("INC-1"), outcome) != nil
+        #expect(hasDNSIncident == [.usage, .refused].contains(outcome))
     }
 
     @Test func aVeryLongNameIsComparedWithNoOther() {

@@ -26,7 +26,7 @@ import Testing
         mutating func look(for duration: Duration, _ loss: (ApplicationID) -> Duration?) {
             for _ in 0..<Int(duration.components.seconds / 10) {
                 let sights = cluster.applications.keys.map {
-                    ExposureWatch.Sight(application: $0, loss: loss($0), limit: .seconds(900))
+                    ExposureWatch.Sample(application: $0, loss: loss($0), limit: .seconds(900))
                 }
                 monitoring.add(sights, at: now)
                 pass(.seconds(10))

@@ -31,7 +31,7 @@ import Testing
             attempts: AutomaticAttempts(),
             detection: Detection(),
             simultaneousFailovers: 0,
-            placesKept: [],
+            reservedSlots: [],
             mostSimultaneousFailovers: 3,
             application: "shop",
             source: "a",
@@ -44,7 +44,7 @@ import Testing
                 failingChecks: [],
                 isRecovering: false,
                 databasesWithoutSource: [],
-                hasGuardian: true
+                hasLeaseHolder: true
             ),
             loss: loss(of: .seconds(60)),
             gauges: ["lag"],
@@ -125,13 +125,13 @@ import Testing
         },
         Hindrance(.simultaneousFailovers, "the places that are left are kept for applications with a higher priority") {
             $0.simultaneousFailovers = 2
-            $0.placesKept = ["shop"]
+            $0.reservedSlots = ["shop"]
         },
         Hindrance(.targetHealth, "the target is not `healthy`") { $0.target.verdict = .degraded },
         Hindrance(.targetHealth, "the target is not judged yet") { $0.target.verdict = nil },
         Hindrance(.targetHealth, "a third region sees the target down") { $0.target.votes = [.up, .down] },
         Hindrance(.targetHealth, "no third region sees the target up") { $0.target.votes = [.abstains] },
-        Hindrance(.targetHealth, "no agent of the target can hold the lease") { $0.target.hasGuardian = false },
+        Hindrance(.targetHealth, "no agent of the target can hold the lease") { $0.target.hasLeaseHolder = false },
         Hindrance(.targetHealthier, "the source is healthy too") { $0.sourceVerdict = .healthy },
         Hindrance(.dataLoss, "the loss would be above the RPO") { $0.recoveryPoint = .seconds(59) },
         Hindrance(.dataLoss, "the loss is not known, though a check measures it") { $0.loss = nil },

@@ -272,12 +272,12 @@ import Testing
         #expect(Array(view.primaries.keys) == [gauge], "a look that says nothing of it changes nothing")
         view.take(report(.received), by: 1, heardAt: .at(3), sentAfter: nil)
         #expect(view.primaries.isEmpty)
-        view.forget(toldBefore: 1)
-        #expect(view.tells(of: gauge))
-        view.forget(toldBefore: 2)
-        #expect(!view.tells(of: gauge), "its file does not name the database any more")
+        view.forget(reportedBefore: 1)
+        #expect(view.hasReportedStandby(of: gauge))
+        view.forget(reportedBefore: 2)
+        #expect(!view.hasReportedStandby(of: gauge), "its file does not name the database any more")
         view.take(report(.received, .failed), by: 2, heardAt: .at(4), sentAfter: nil)
-        view.forget(toldBefore: 2)
-        #expect(view.tells(of: gauge), "one that is too far behind was looked at too")
+        view.forget(reportedBefore: 2)
+        #expect(view.hasReportedStandby(of: gauge), "one that is too far behind was looked at too")
     }
 }

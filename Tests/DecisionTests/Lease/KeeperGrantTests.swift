@@ -118,7 +118,7 @@ struct KeeperGrantTests {
         var bench = KeeperBench.granting()
         #expect(bench.isGranting(at: 1))
         bench.report(1, by: AgentProcess(agent: "web9", process: 1), region: Sample.west, highestEpoch: 2, at: 2)
-        #expect(bench.keeper.guardiansAhead == [EpochClaim(agent: "web9", epoch: 2)])
+        #expect(bench.keeper.leaseHoldersAhead == [EpochClaim(agent: "web9", epoch: 2)])
         #expect(!bench.isGranting(at: 2), "another guardian has seen the later epoch")
         bench.handle(.boardChanged(KeeperBench.snapshot(epoch: 2, last: 1)), at: 3)
         #expect(bench.isGranting(at: 3))

@@ -142,9 +142,9 @@ struct KeeperHandOverTests {
 
     @Test func aStoppingProcessLeavesInheritedGrantsAgain() {
         var bench = KeeperBench.granting(left: [Self.left(report: 9)])
-        #expect(bench.keeper.leftAlive(at: .at(2)) == [Self.left(report: 9)])
+        #expect(bench.keeper.validInheritedGrants(at: .at(2)) == [Self.left(report: 9)])
         #expect(bench.keeper.beginHandOver(to: [Self.guardian], at: .at(2)) == [Self.left(report: 9)])
-        #expect(bench.keeper.leftAlive(at: .at(Self.hold)).isEmpty)
+        #expect(bench.keeper.validInheritedGrants(at: .at(Self.hold)).isEmpty)
     }
 
     /// The plan promises less by now, but the guardian may have heard nothing of this process.

@@ -8,7 +8,7 @@ struct AwaitedAgentTests {
     private static let patience = Duration.seconds(3)
     private static let hello = AgentHello(process: 1, version: "test", hooks: ["restart"], fences: [])
 
-    private func agent(greetedAt second: Int?, isConnected: Bool = true) -> AgentView {
+    private func agent(helloAt second: Int?, isConnected: Bool = true) -> AgentView {
         var agent = AgentView(id: "web-1", region: "west", waitingSince: .at(10))
         agent.isConnected = isConnected
         if let second { agent.take(Self.hello, at: .at(Double(second))) }
@@ -20,19 +20,19 @@ struct AwaitedAgentTests {
     }
 
     @Test func oneThatHasJustComeCanBeGivenOrders() {
-        #expect(awaited(agent(greetedAt: 100), at: 100) == nil)
-        #expect(awaited(agent(greetedAt: nil), at: 11) == .at(13), "it has not said what it can do")
+        #expect(awaited(agent(helloAt: 100), at: 100) == nil)
+        #expect(awaited(agent(helloAt: nil), at: 11) == .at(13), "it has not said what it can do")
     }
 
     /// The connection of a host that has lost its power lasts longer than the host.
     @Test func oneThatIsSilentIsGoneThoughItIsConnected() {
-        #expect(awaited(agent(greetedAt: 100), at: 103) == .at(103))
+        #expect(awaited(agent(helloAt: 100), at: 103) == .at(103))
     }
 
     @Test func oneThatWentIsAwaitedForAsLongAsItsSilenceProvesNothing() {
-        var agent = agent(greetedAt: 100, isConnected: false)
+        var agent = agent(helloAt: 100, isConnected: false)
         #expect(awaited(agent, at: 101) == .at(103))
-        agent.deafUntil = .at(105)
+        agent.blindUntil = .at(105)
         #expect(awaited(agent, at: 101) == .at(108))
     }
 }

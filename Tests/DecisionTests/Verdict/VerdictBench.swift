@@ -97,7 +97,7 @@ struct VerdictBench {
 
     private mutating func judgeSparingly() {
         let present = agents.values.sorted { $0.id < $1.id }
-        let picture = Picture(
+        let evidenceSummary = EvidenceSummary(
             of: plan.application,
             planVersion: planVersion,
             activeRegion: subject.isActive ? subject.region : "another",
@@ -106,7 +106,7 @@ struct VerdictBench {
             agents: present,
             at: .at(now)
         )
-        sparingJudge.judge(picture, agents: present, at: .at(now), subject)
+        sparingJudge.judge(evidenceSummary, agents: present, at: .at(now), subject)
         var full = judge
         full.judge(subject, agents: present, at: .at(now))
         #expect(sparingJudge.standing == full.standing && sparingJudge.proven == full.proven)

@@ -24,9 +24,11 @@ struct AdminRequests: Layer {
     init(_ context: ControllerContext) { recovery = Recovery(context) }
 
     @discardableResult
-    mutating func tell(monitoring event: Monitoring.Event) -> [Monitoring.Finding] { recovery.tell(monitoring: event) }
-    mutating func tell(alerting event: Alerting.Event) { recovery.tell(alerting: event) }
-    mutating func tell(recovery event: Recovery.Event) { recovery.handle(event) }
+    mutating func dispatch(monitoring event: Monitoring.Event) -> [Monitoring.Finding] {
+        recovery.dispatch(monitoring: event)
+    }
+    mutating func dispatch(alerting event: Alerting.Event) { recovery.dispatch(alerting: event) }
+    mutating func dispatch(recovery event: Recovery.Event) { recovery.handle(event) }
 
     mutating func handle(_ event: Event) {
         switch event {
@@ -51,8 +53,8 @@ struct AdminRequests: Layer {
             promise(text, owner, due, incident, application, for: request, by: name)
         case .finishAction(let id, let reason): finish(id, reason, for: request, by: name)
         case .reviewPlan(let application, let reason): review(application, reason, for: request, by: name)
-        case .acknowledge, .note, .resolve, .handOver: tell(alerting: .ordered(command, request, by: name))
-        case .abort, .retry, .skip: recovery.steer(command, for: request, by: name)
+        case .acknowledge, .note, .resolve, .handOver: dispatch(alerting: .ordered(command, request, by: name))
+        case .abort, .retry, .skip: recovery.control(command, for: request, by: name)
         case .answer(let question, let isApproved, let reason):
             recovery.decide(question, isApproved: isApproved, reason: reason, for: request, by: name)
         case .drill(let drill, let application, let reason):
@@ -101,13 +103,13 @@ struct AdminRequests: Layer {
     }
 
     private mutating func show(_ view: OperatorView, for request: RequestNumber) {
-        let lacksLeader = tellsOfNoLeader(view)
+        let lacksLeader = reportsNoLeader(view)
         let message = lacksLeader ? "\(settings.id) knows no leader: \(monitoring.adviceWithoutLeader(at: now))" : ""
         emitNow(.answer(request, OperatorAnswer(lacksLeader ? .noQuorumOrLeader : .done, message, body: view)))
     }
 
     /// These two views name the leader. Without one, the client asks the next controller.
-    private func tellsOfNoLeader(_ view: OperatorView) -> Bool {
+    private func reportsNoLeader(_ view: OperatorView) -> Bool {
         switch view {
         case .status(let view): view.leader == nil
         case .controllers(let view): view.leader == nil

@@ -24,7 +24,7 @@ extension Monitoring {
 
     private static func checksDown(at agents: [AgentView]) -> [CensusView.Check] {
         var checks: [AgentView.SeenCheck: CensusView.Check] = [:]
-        for report in agents.filter(\.isTroubled).flatMap({ $0.report?.checks ?? [] }) where report.status == .down {
+        for report in agents.filter(\.hasFault).flatMap({ $0.report?.checks ?? [] }) where report.status == .down {
             var check = checks[AgentView.SeenCheck(report)] ?? CensusView.Check(report)
             if check.down == 0 || report.badFor ?? .zero > check.badFor ?? .zero {
                 (check.summary, check.badFor) = (report.latest.summary, report.badFor)
@@ -55,7 +55,7 @@ extension Monitoring {
     func state(of agent: AgentView, _ silence: Duration) -> AgentFilter.State {
         if agent.isDrained { return .drained }
         guard agent.isHeard(within: silence, at: now.instant) else { return .silent }
-        return agent.isTroubled || agent.hello?.fences.contains { $0.defect != nil } == true ? .troubled : .well
+        return agent.hasFault || agent.hello?.fences.contains { $0.defect != nil } == true ? .troubled : .well
     }
 }
 

@@ -60,7 +60,7 @@ extension AdminRequests {
         if members.count > 1, let crowded = regionWithMajority(of: members) {
             return "a majority of the controllers would be in \(crowded), whose loss would stop them all: choose others"
         }
-        return guardiansThatWouldFence(under: members).first
+        return leaseHoldersThatWouldFence(under: members).first
     }
 
     /// An even number needs one more vote and survives no more failures.
@@ -81,14 +81,14 @@ extension ControllerChange {
     fileprivate func mistake(in present: [ControllerID]) -> String? {
         switch self {
         case .add(let ids): ids.first(where: present.contains).map { "\($0) is a controller already" }
-        case .remove(let ids): Self.stranger(among: ids, present)
+        case .remove(let ids): Self.nonMember(among: ids, present)
         case .replace(let old, let new):
-            Self.stranger(among: [old], present) ?? (present.contains(new) ? "\(new) is a controller already" : nil)
+            Self.nonMember(among: [old], present) ?? (present.contains(new) ? "\(new) is a controller already" : nil)
         case .cancel: nil
         }
     }
 
-    private static func stranger(among ids: [ControllerID], _ present: [ControllerID]) -> String? {
+    private static func nonMember(among ids: [ControllerID], _ present: [ControllerID]) -> String? {
         ids.first { !present.contains($0) }.map {
             "\($0) is not one of the controllers (\(present.map(\.rawValue).joined(separator: ", ")))"
         }
@@ -105,7 +105,7 @@ extension AdminRequests {
     }
 
     /// One line for each lease holder that holds a lease now and would not hold one by these controllers alone.
-    fileprivate func guardiansThatWouldFence(under members: [ControllerID]) -> [String] {
+    fileprivate func leaseHoldersThatWouldFence(under members: [ControllerID]) -> [String] {
         let needed = ControllerSetDescription.majority(of: members)
         return monitoring.agents.values.flatMap { agent -> [String] in
             guard agent.isConnected else { return [] }

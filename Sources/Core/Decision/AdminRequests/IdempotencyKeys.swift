@@ -17,7 +17,7 @@ extension AdminRequests {
     }
 
     private func answer(toRepetitionOf key: IdempotencyKey) -> OperatorAnswer? {
-        if let first = cluster.access.order(like: key) {
+        if let first = cluster.access.completedCommand(like: key) {
             guard first.key == key else {
                 let message = "the key \(key.text) was used for another order; give each order a key of its own"
                 return OperatorAnswer(refusal: .keyReused, message)

@@ -32,7 +32,7 @@ extension ApplicationState {
 
 extension Plan {
     /// How the new plan would make a recovery worse, each as the end of a sentence about that plan.
-    func harms(by new: Plan) -> [String] {
+    func regressions(by new: Plan) -> [String] {
         let kept = Set(new.safeguards)
         let isLooser = objectives.rpo.map { old in new.objectives.rpo.map { $0 > old } ?? true } ?? false
         return safeguards.unique.filter { !kept.contains($0) }.map { "no longer \($0)" }

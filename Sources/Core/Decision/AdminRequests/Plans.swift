@@ -51,14 +51,14 @@ extension AdminRequests {
         apply(plan, version, offer, by: name)
         let next =
             (cluster.applications[plan.application].map { $0.unadoptedDNS.map($0.command(toAdopt:)) } ?? [])
-            + trials(in: plan, after: state)
+            + channelTests(in: plan, after: state)
         let steps = next.map { "; next: \($0)" }.joined()
         let message = "plan of \(plan.application) is applied, version \(version)\(steps)\(warning)"
         answer(request, .done, message, body: .planChange(view))
     }
 
     /// Only a test message shows whether a channel reaches anyone.
-    private func trials(in plan: Plan, after state: ApplicationState?) -> [String] {
+    private func channelTests(in plan: Plan, after state: ApplicationState?) -> [String] {
         let (new, old) = (plan.communications, state?.plan.communications.channels ?? [])
         let untried = new.channels.filter { !old.contains($0) && !new.isForCustomers($0) && $0.uses.kind != .log }
         return untried.map { "holdfast notify test \($0.id) --application \(plan.application)" }
@@ -103,10 +103,10 @@ extension AdminRequests {
     private func refusal(of plan: Plan, duringOutageOf state: ApplicationState) -> String? {
         let verdict = monitoring.assessment(of: state.assignment.region, for: plan.application)?.verdict
         let isOutage = state.lossSince != nil || verdict.map { $0 != .healthy } ?? false
-        let harms = state.plan.harms(by: plan)
-        guard isOutage, !harms.isEmpty else { return nil }
+        let regressions = state.plan.regressions(by: plan)
+        guard isOutage, !regressions.isEmpty else { return nil }
         return """
-            \(plan.application) is in trouble, and this plan makes its recovery worse: it \(harms.joined(separator: ", ")). \
+            \(plan.application) is in trouble, and this plan makes its recovery worse: it \(regressions.joined(separator: ", ")). \
             holdfast plan show \(plan.application) prints the plan in force; to apply this one all the same, add --override \(PlanOverride.duringOutage.rawValue)
             """
     }
@@ -120,8 +120,8 @@ extension AdminRequests {
             let epoch = cluster.firstEpoch(isKnownToAgents: isKnown)
             record(.failover(.epochCreated(application: plan.application, epoch: epoch, region: home)))
         }
-        tell(monitoring: .planApplied(plan))
-        tell(alerting: .planApplied(channelsBefore: oldChannels))
-        if let before { tell(recovery: .planReplaced(before, by: plan)) }
+        dispatch(monitoring: .planApplied(plan))
+        dispatch(alerting: .planApplied(channelsBefore: oldChannels))
+        if let before { dispatch(recovery: .planReplaced(before, by: plan)) }
     }
 }

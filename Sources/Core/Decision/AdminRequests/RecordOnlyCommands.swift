@@ -46,7 +46,7 @@ extension AdminRequests {
         }
         let consequence = isDrained ? consequence(ofDraining: agent).map { "; \($0)" } : nil
         record(.agent(.drained(agent: agent, isDrained: isDrained, by: name, reason: reason)))
-        tell(monitoring: .drainsChanged)
+        dispatch(monitoring: .drainsChanged)
         answer(request, .done, "agent \(agent) is \(isDrained ? "drained" : "back in use")\(consequence ?? "")")
     }
 

@@ -24,7 +24,7 @@ extension AdminRequests {
         lasts: Duration,
         reason: String,
         for request: RequestNumber,
-        by person: OperatorName
+        by operatorName: OperatorName
     ) {
         if let refusal = context.refusal(ofKinds: JournalKinds.access) { return answer(request, .refused, refusal) }
         guard name.isWellFormed else { return answer(request, .usage, "\"\(name)\" cannot be the name of a token") }
@@ -33,15 +33,22 @@ extension AdminRequests {
             return answer(request, .refused, "there is a token \(name) already; \(remedy)")
         }
         let until = now.wall + lasts
-        record(.access(.tokenAdded(name: name, digest: digest, may: role, until: until, by: person, reason: reason)))
+        record(
+            .access(.tokenAdded(name: name, digest: digest, may: role, until: until, by: operatorName, reason: reason))
+        )
         answer(request, .done, "the token \(name) may \(role.rawValue) until \(until.text)")
     }
 
-    mutating func removeToken(_ name: TokenName, reason: String, for request: RequestNumber, by person: OperatorName) {
+    mutating func removeToken(
+        _ name: TokenName,
+        reason: String,
+        for request: RequestNumber,
+        by operatorName: OperatorName
+    ) {
         guard cluster.access.allTokens.contains(where: { $0.name == name }) else {
             return answer(request, .usage, "there is no token \(name)")
         }
-        record(.access(.tokenRemoved(name: name, by: person, reason: reason)))
+        record(.access(.tokenRemoved(name: name, by: operatorName, reason: reason)))
         let added = cluster.access.allTokens.filter { $0.addedBy == name.holder }.map(\.name.rawValue)
         let rest = added.isEmpty ? "" : "; those that it has added stay: \(added.joined(separator: ", "))"
         answer(request, .done, "the token \(name) is removed\(rest)")

@@ -80,7 +80,7 @@ extension AdminRequests {
                 region: member.region,
                 unreachedBy: member.unreachedBy,
                 disconnectedFrom: members.all.filter { !members.areConnected(member, $0) }.map(\.probed.name),
-                problem: members.fault(of: member)?.words
+                problem: members.fault(of: member)?.displayText
             )
         }
     }
@@ -180,8 +180,8 @@ extension AdminRequests {
 
     /// The on-call contacts, for colleagues who need to reach them.
     private func shownOnCall(_ state: ApplicationState) -> String? {
-        let alerting = alerting.peopleOnCall(for: state.plan.application)
-        return alerting.isEmpty ? nil : alerting.map(\.card).joined(separator: "; ")
+        let contacts = alerting.onCallContacts(for: state.plan.application)
+        return contacts.isEmpty ? nil : contacts.map(\.card).joined(separator: "; ")
     }
 
     private func lastMove(of state: ApplicationState) -> LastMoveView? {
@@ -209,7 +209,7 @@ extension AdminRequests {
         let isMoving = cluster.openRecovery(of: state.plan.application)?.state.header.isMove ?? false
         let alone = isMoving ? [] : monitoring.divergences(of: state, at: now.instant)
         let current = (state.adoptionsToDo + alone.map(\.obstacle)).map(\.summary)
-        let found = monitoring.isWell(state) ? recovery.obstacleWatch.obstacles(of: state.plan.application) : []
+        let found = monitoring.isKnownHealthy(state) ? recovery.obstacleWatch.obstacles(of: state.plan.application) : []
         return current + found.map(\.summary).filter { !current.contains($0) }
     }
 
@@ -219,7 +219,7 @@ extension AdminRequests {
         let suspected = judge?.suspected(by: state.plan.detection)
         let expected = monitoring.agents.all(in: region.id) { $0.isExpected(at: now.instant) }
         let heard = agentsHeard(in: region.id, by: state.plan.detection, at: now.instant)
-        let guardians = heard.filter { $0.lease(of: application) != nil }
+        let leaseHolders = heard.filter { $0.lease(of: application) != nil }
         let failing = heard.flatMap { $0.reports(on: application, subject: region.id) }.filter { $0.status == .down }
         return RegionView(
             region: region.id,
@@ -230,8 +230,8 @@ extension AdminRequests {
             agentsExpected: expected.count,
             agentsHeard: heard.count,
             agentsDrained: monitoring.agents.all(in: region.id, where: \.isDrained).count,
-            guardiansOpen: guardians.count { $0.isOpen(for: application, at: now.instant) },
-            guardiansFenced: guardians.count { !$0.isOpen(for: application, at: now.instant) },
+            guardiansOpen: leaseHolders.count { $0.isOpen(for: application, at: now.instant) },
+            guardiansFenced: leaseHolders.count { !$0.isOpen(for: application, at: now.instant) },
             failingChecks: Set(failing.map(\.check)).sorted()
         )
     }
@@ -261,7 +261,7 @@ extension AdminRequests {
                     + (assessment?.evidence(at: monitoring.verdicts.judgedAt) ?? ["no agent has reported yet"])
                     + uncounted(state, in: region, at: now.instant),
                 missing: (assessment.map { $0.missing(for: view) } ?? []) + held(state, in: region)
-                    + (state.assignment.region == region && assessment?.needsAPerson == true
+                    + (state.assignment.region == region && assessment?.needsOperator == true
                         ? [state.adviceToMove] : [])
             )
         }

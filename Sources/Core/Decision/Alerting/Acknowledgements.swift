@@ -78,19 +78,19 @@ extension Alerting {
     ///
     /// - Parameters:
     ///   - incident: an open one.
-    ///   - person: becomes the incident commander, unless there is one.
+    ///   - operatorName: becomes the incident commander, unless there is one.
     ///   - channel: where the page was acknowledged; `nil` for an operator's command.
     ///   - isShownThere: whether that channel shows it by itself.
     mutating func acknowledge(
         _ incident: Incident,
-        by person: OperatorName,
+        by operatorName: OperatorName,
         on channel: ChannelID? = nil,
         isShownThere: Bool = false
     ) {
-        record(.incident(.acknowledged(id: incident.id, by: person, channel: channel)))
-        let told = channelsWithPage(about: incident).filter { !isShownThere || $0.id != channel }
-        let title = "acknowledged by \(person): \(incident.headline)"
-        notify(.acknowledged, incident.subject, incident.id, title, [], to: told)
+        record(.incident(.acknowledged(id: incident.id, by: operatorName, channel: channel)))
+        let recipients = channelsWithPage(about: incident).filter { !isShownThere || $0.id != channel }
+        let title = "acknowledged by \(operatorName): \(incident.headline)"
+        notify(.acknowledged, incident.subject, incident.id, title, [], to: recipients)
     }
 }
 

@@ -34,7 +34,7 @@ struct Alerting: Layer {
     var linkAcknowledgements: [LinkAcknowledgement] = []
     var controllers = ControllerPages()
     var store = StoreWatch()
-    var guardians = LeaseHolderWatch()
+    var leaseHolders = LeaseHolderWatch()
     var fencePages = FencePages()
     var lapses = LapseWatch()
     var hostWatch = HostWatch()
@@ -49,19 +49,19 @@ struct Alerting: Layer {
 
     init(_ context: ControllerContext) { monitoring = Monitoring(context) }
 
-    mutating func tell(monitoring event: Monitoring.Event) -> [Monitoring.Finding] { monitoring.handle(event) }
+    mutating func dispatch(monitoring event: Monitoring.Event) -> [Monitoring.Finding] { monitoring.handle(event) }
 
     mutating func handle(_ event: Event) {
         switch event {
         case .electionWon:
             notifyAgain()
-            tellCustomersAgain()
+            resendAnnouncements()
         case .leadershipLost: stopLeading()
         case .planApplied(let channels):
             notifications.tryNow(at: now.instant)
             pageChannels(besides: channels)
         case .ordered(let command, let request, let name): changeIncident(command, for: request, by: name)
-        case .found(let finding): tellOf(finding)
+        case .found(let finding): handleFinding(finding)
         case .notificationEnded(let pending, let failure): finish(pending, failure: failure)
         case .notifiedWithoutQuorum(let pending, let failure): finishWithoutQuorum(pending, failure: failure)
         case .rotaRead(let application, let rota, let turn, let failure):
@@ -69,7 +69,7 @@ struct Alerting: Layer {
         case .acknowledgementsSeen(let page, let seen, let failure): note(seen, of: page, failure: failure)
         case .acknowledgedByLink(let acknowledgement): take(acknowledgement)
         case .storeTidied(let failure): store.noteTidied(failure: failure)
-        case .certificateShown(let peer, let trouble): note(trouble, of: peer)
+        case .certificateShown(let peer, let problem): note(problem, of: peer)
         case .lookBegan: passOnLinkAcknowledgements()
         case .ticked: review()
         case .decisionsEnded: sendGathered()
@@ -77,22 +77,22 @@ struct Alerting: Layer {
         }
     }
 
-    private mutating func tellOf(_ finding: Monitoring.Finding) {
+    private mutating func handleFinding(_ finding: Monitoring.Finding) {
         switch finding {
-        case .twoHosts(let agent): pageAboutDouble(of: agent)
+        case .twoHosts(let agent): pageAboutDuplicate(of: agent)
         case .firstReport(let agent): noteFirstReport(of: agent)
         case .fencesFoundOpen(let agent, let older): pageAboutOpenFences(of: agent, before: older)
         case .verdictTaken(let verdict): page(about: verdict)
         case .regionIsHealthy(let pair): settle(pair)
         case .recordsStay(let records, let task): page(about: records, of: task)
         case .quorumLost(let reason): pageWithoutQuorum(reason)
-        case .quorumIsBack(let trouble): noteQuorumIsBack(after: trouble)
+        case .quorumIsBack(let problem): noteQuorumIsBack(after: problem)
         case .agentGreeted, .writesWork, .hookPrinted, .hookAnswered: break
         }
     }
 
     private mutating func review() {
-        speakForLeader()
+        pageOnBehalfOfLeader()
         sendWithoutQuorum()
         watchExposure()
         noteLapsedLeases()
@@ -103,7 +103,7 @@ struct Alerting: Layer {
         pageAboutBlindness()
         pageAboutChecks()
         pageAboutThinLeases()
-        pageAboutLostGuardians()
+        pageAboutLostLeaseHolders()
         reviewFences()
         // These write records that a member which is not upgraded yet could not read.
         let isReadByAll = context.olderMember == nil
@@ -112,11 +112,11 @@ struct Alerting: Layer {
             pageAboutReadiness()
             pageAboutHosts()
         }
-        tellProgress()
+        sendProgressUpdates()
         watchAcknowledgements()
         if isReadByAll {
             escalate()
-            tellCustomers()
+            announceToCustomers()
             watchInfrastructure()
             remindOfFollowUps()
         }
@@ -128,11 +128,11 @@ struct Alerting: Layer {
         let lapse = lapses.isDecided ? nil : lapses.dueAt(after: context.startedAt)
         let due = first(of: checkDues + controllers.notifications.dues + [lapse, lossWatch.hours.dueAt])
         guard isLeader else { return due }
-        guard guardians.thinSince == nil, gathering.pages.isEmpty,
-            monitoring.agents.all(where: \.isTroubled).allSatisfy(\.notRunSince.isEmpty)
+        guard leaseHolders.thinSince == nil, gathering.pages.isEmpty,
+            monitoring.agents.all(where: \.hasFault).allSatisfy(\.notRunSince.isEmpty)
         else { return now.instant }
-        let news = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
-        let pages = news.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues + fenceDues
+        let wallClockDues = progressNotes.map(\.due) + escalations.map(\.due) + announcementDues + reminders.map(\.due)
+        let pages = wallClockDues.map { now.instant + ($0 - now.wall) } + notifications.dues + hostDues + fenceDues
         return min(due, first(of: pages + storeDues + [blindnessDueAt, infrastructureDueAt, acknowledgements.dueAt]))
     }
 
@@ -142,6 +142,6 @@ struct Alerting: Layer {
         hostWatch.stopLeading()
         lossWatch.stopLeading()
         (gathering, notifications, acknowledgements) = (PageGathering(), NotificationQueue(), AcknowledgementWatch())
-        (store, guardians, fencePages, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), FencePages(), nil)
+        (store, leaseHolders, fencePages, infrastructureSeenAt) = (StoreWatch(), LeaseHolderWatch(), FencePages(), nil)
     }
 }

@@ -4,7 +4,7 @@ import Runbook
 // Announces outages to customers, and their end once that is certain. An announced outage is always followed by its
 // end.
 extension Alerting {
-    mutating func tellCustomers() {
+    mutating func announceToCustomers() {
         let announcing = cluster.applications.values.filter { !$0.plan.communications.announcements.isEmpty }
         guard !announcing.isEmpty else { return }
         for state in announcing {
@@ -97,7 +97,7 @@ extension Alerting {
     }
 
     /// Resends the announcements that an earlier leader recorded but may not have delivered.
-    mutating func tellCustomersAgain() {
+    mutating func resendAnnouncements() {
         for (application, state) in cluster.applications {
             for channel in state.announcements.keys.sorted() where state.announcements[channel]?.isDelivered == false {
                 sendPresentState(on: channel, to: application)
@@ -106,7 +106,7 @@ extension Alerting {
     }
 
     /// An old message that was delivered after a newer one has replaced it, so the current one is sent again.
-    mutating func correctWhatCustomersRead(after notification: Notification, on channel: ChannelID) {
+    mutating func correctAnnouncement(after notification: Notification, on channel: ChannelID) {
         guard let application = notification.application, cluster.isForCustomers(notification),
             let present = cluster.applications[application]?.announcements[channel],
             notification.deduplicationKey != present.key(of: application)

@@ -49,7 +49,7 @@ extension Alerting {
         let (idle, backups) = (idleChecks(at: now.instant), failingBackups(at: now.instant))
         for (subject, agents) in idle.inOrder {
             guard case .check(let check, let application) = subject,
-                isNews(subject, afterMovesOf: application)
+                shouldPage(subject, afterMovesOf: application)
             else { continue }
             raiseOnce(
                 .check(.notRun),
@@ -61,12 +61,12 @@ extension Alerting {
         let stopped = pageAboutStoppedStandbys()
         for (subject, agents) in lastingWarnings(at: now.instant).inOrder where !stopped.contains(subject) {
             guard case .check(let check, let application) = subject,
-                isNews(subject, afterMovesOf: application)
+                shouldPage(subject, afterMovesOf: application)
             else { continue }
             raiseOnce(.check(.warning), about: subject, "\(application): the check \(check) warns", details: agents)
         }
         for (subject, agents) in backups.inOrder {
-            guard case .check(let check, let application) = subject, !isToldOtherwise(check, of: application)
+            guard case .check(let check, let application) = subject, !isPagedOtherwise(check, of: application)
             else { continue }
             raiseOnce(
                 .check(.backupsFail),
@@ -77,8 +77,8 @@ extension Alerting {
         }
         for (subject, agents) in uncountedFailures(at: now.instant).inOrder {
             guard case .check(let check, let application) = subject,
-                cluster.applications[application].map(monitoring.isWell) == true,
-                isNews(subject, afterMovesOf: application)
+                cluster.applications[application].map(monitoring.isKnownHealthy) == true,
+                shouldPage(subject, afterMovesOf: application)
             else { continue }
             raiseOnce(
                 .check(.down),
@@ -99,11 +99,11 @@ extension Alerting {
 
     /// Whether the problem is not paged yet and has outlasted the last move. A move stops and starts what checks probe,
     /// and some checks fail for as long as their region is a standby.
-    private mutating func isNews(_ subject: IncidentSubject, afterMovesOf application: ApplicationID) -> Bool {
+    private mutating func shouldPage(_ subject: IncidentSubject, afterMovesOf application: ApplicationID) -> Bool {
         guard cluster.openIncident(about: subject) == nil else { return false }
         guard let move = cluster.applications[application].flatMap(cluster.presentMove)?.state else { return true }
-        if let end = move.endedAt, now.wall - end >= Self.longestUntold { return true }
-        lookAgain()
+        if let end = move.endedAt, now.wall - end >= Self.checkPageDelay { return true }
+        scheduleReview()
         return false
     }
 
@@ -111,7 +111,7 @@ extension Alerting {
     ///
     /// - Returns: the checks that see a standby stopped, for however short a time.
     private mutating func pageAboutStoppedStandbys() -> Set<IncidentSubject> {
-        let applications = monitoring.agents.all(where: \.isTroubled).flatMap(\.stoppedSince.keys).map(\.application)
+        let applications = monitoring.agents.all(where: \.hasFault).flatMap(\.stoppedSince.keys).map(\.application)
         var subjects: Set<IncidentSubject> = []
         for state in Set(applications).sorted().compactMap({ cluster.applications[$0] }) {
             let (application, active) = (state.plan.application, state.assignment.region)
@@ -119,12 +119,12 @@ extension Alerting {
             subjects.formUnion(stops.map { .check($0.check, application) })
             // A standby receives nothing from a region that is lost or was left, and needs a moment to find the new
             // primary.
-            guard monitoring.isWell(state), state.openProposal == nil else { continue }
+            guard monitoring.isKnownHealthy(state), state.openProposal == nil else { continue }
             let sinceMove = cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 }
             for stop in stops where cluster.openIncident(about: .region(stop.region, application)) == nil {
-                guard min(now.instant - stop.since, sinceMove ?? Self.longestUntoldStop) >= Self.longestUntoldStop
+                guard min(now.instant - stop.since, sinceMove ?? Self.replicationPageDelay) >= Self.replicationPageDelay
                 else {
-                    lookAgain()
+                    scheduleReview()
                     continue
                 }
                 let title = "\(application): \(stop.region) gets no writes from \(active)"
@@ -147,7 +147,7 @@ extension Alerting {
         let reports = monitoring.agents(of: plan).filter {
             $0.isExpected(at: now.instant) && !monitoring.isForOthers(definition, of: application, than: $0)
         }.flatMap { $0.report?.checks ?? [] }.filter { $0.check == check && $0.application == application }
-        return context.hasHeardEverybody(plan.detection) && !reports.isEmpty
+        return context.hasWaitedForReports(plan.detection) && !reports.isEmpty
             && reports.allSatisfy { $0.status != .unknown }
     }
 }
@@ -183,22 +183,22 @@ extension Alerting {
 
     /// Whether another page covers it: backups go stale during a region's outage, and if nothing else has the data, the
     /// possible loss is paged instead.
-    fileprivate func isToldOtherwise(_ check: CheckID, of application: ApplicationID) -> Bool {
+    fileprivate func isPagedOtherwise(_ check: CheckID, of application: ApplicationID) -> Bool {
         guard let state = cluster.applications[application] else { return true }
         // The exposure's incident stays open while backups fail; once the loss is small again, it no longer covers them.
-        let isToldAsExposure =
+        let isPagedAsExposure =
             state.plan.check(check)?.measures != nil && cluster.openIncident(about: .exposure(application)) != nil
             && !lossWatch.clearlyWithinObjective.contains(application)
-        return !monitoring.isWell(state) || isToldAsExposure
+        return !monitoring.isKnownHealthy(state) || isPagedAsExposure
     }
 
     /// Checks that have warned for long.
     fileprivate func lastingWarnings(at now: Instant) -> [IncidentSubject: [String]] {
-        lasting({ $0.warnedSince }, for: Self.longestUntoldWarning, at: now) { _, _, _ in true }
+        lasting({ $0.warnedSince }, for: Self.warningPageDelay, at: now) { _, _, _ in true }
     }
 
     fileprivate func isWarning(_ check: CheckID, of application: ApplicationID) -> Bool {
-        monitoring.agents.all(where: \.isTroubled).contains { agent in
+        monitoring.agents.all(where: \.hasFault).contains { agent in
             agent.warnedSince.keys.contains { $0.check == check && $0.application == application }
         }
     }
@@ -233,22 +233,22 @@ extension Alerting {
 
     /// Checks that have had one kind of problem for long, with each agent's summary.
     private func lasting(
-        _ trouble: (AgentView) -> [AgentView.SeenCheck: Instant],
-        for patience: Duration = longestUntold,
+        _ problem: (AgentView) -> [AgentView.SeenCheck: Instant],
+        for patience: Duration = checkPageDelay,
         at now: Instant,
         where counts: (AgentView, ApplicationState, CheckDefinition) -> Bool
     ) -> [IncidentSubject: [String]] {
         var found: [IncidentSubject: [String]] = [:]
-        for agent in monitoring.agents.all(where: \.isTroubled)
-        where !trouble(agent).isEmpty && agent.isExpected(at: now) {
+        for agent in monitoring.agents.all(where: \.hasFault)
+        where !problem(agent).isEmpty && agent.isExpected(at: now) {
             for report in agent.report?.checks ?? [] {
-                guard let since = trouble(agent)[AgentView.SeenCheck(report)],
+                guard let since = problem(agent)[AgentView.SeenCheck(report)],
                     since + patience <= now,
                     let state = cluster.applications[report.application], let check = state.plan.check(report.check),
                     counts(agent, state, check)
                 else { continue }
-                let words = "agent \(agent.id): \(report.latest.summary)"
-                found[.check(report.check, report.application), default: []].append(words)
+                let displayText = "agent \(agent.id): \(report.latest.summary)"
+                found[.check(report.check, report.application), default: []].append(displayText)
             }
         }
         return found
@@ -256,16 +256,16 @@ extension Alerting {
 
     /// When persistent check problems are due to be paged.
     var checkDues: [Instant] {
-        monitoring.agents.all(where: \.isTroubled).flatMap { agent in
-            agent.downSince.values.map { $0 + Self.longestUntold }
-                + agent.warnedSince.values.map { $0 + Self.longestUntoldWarning }
+        monitoring.agents.all(where: \.hasFault).flatMap { agent in
+            agent.downSince.values.map { $0 + Self.checkPageDelay }
+                + agent.warnedSince.values.map { $0 + Self.warningPageDelay }
         }
     }
 
     /// Brief problems do not page. A host that is busy or has just started runs all its checks well within this time.
-    private static let longestUntold = Duration.seconds(60)
+    private static let checkPageDelay = Duration.seconds(60)
     /// A server that was restarted has its standbys again by then.
-    private static let longestUntoldStop = Duration.seconds(30)
+    private static let replicationPageDelay = Duration.seconds(30)
     /// Warnings are not urgent.
-    private static let longestUntoldWarning = Duration.seconds(600)
+    private static let warningPageDelay = Duration.seconds(600)
 }

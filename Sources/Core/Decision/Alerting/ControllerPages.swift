@@ -6,13 +6,13 @@ struct ControllerPages: Sendable {
     /// Those that are sent without the store.
     fileprivate(set) var notifications = NotificationQueue()
     /// Since when too few controllers publish verdicts; `nil` while a majority does.
-    fileprivate var judgingNothingSince: Instant?
+    fileprivate var blindSince: Instant?
     /// The channels that this leader cannot use, and on which this controller has paged about that.
-    fileprivate var spokenFor: (leader: ControllerID, channels: [Channel])?
+    fileprivate var pagedForLeader: (leader: ControllerID, channels: [Channel])?
     /// The last known problems of each controller, as the leader knows them.
     fileprivate var known: [ControllerID: Set<String>] = [:]
 
-    mutating func stopLeading() { (judgingNothingSince, known) = (nil, [:]) }
+    mutating func stopLeading() { (blindSince, known) = (nil, [:]) }
 }
 
 // When nothing can be decided (safety contract, 3.5), every controller that sees it pages, by channels that need
@@ -30,7 +30,7 @@ extension Alerting {
             Self.quorumKey,
             Self.quorumTitle,
             ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.patience.text)"] + lostRegions
-                + monitoring.storeMembers(at: now).faults.map(\.words)
+                + monitoring.storeMembers(at: now).faults.map(\.displayText)
                 + [
                     "until this is fixed, nothing moves, automatically or by order; leases are renewed where agents reach a majority of the controllers"
                 ]
@@ -54,7 +54,7 @@ extension Alerting {
         }
     }
 
-    mutating func noteQuorumIsBack(after trouble: UndecidedView) {
+    mutating func noteQuorumIsBack(after problem: UndecidedView) {
         let reason = "\(snapshot.leader?.rawValue ?? "a controller") leads, and the store answers"
         notifyWithoutQuorum(
             .resolved,
@@ -65,7 +65,7 @@ extension Alerting {
         )
         guard isLeader else { return }
         let incident = cluster.nextIncident
-        let text = "\(trouble.reason), from \(trouble.since) to \(now.wall); people were paged without the store"
+        let text = "\(problem.reason), from \(problem.since) to \(now.wall); people were paged without the store"
         record(.incident(.opened(incident, about: .quorum, Self.quorumTitle)))
         record(.incident(.noted(incident, [text])))
         record(.incident(.resolved(id: incident, by: nil, reason: reason)))
@@ -103,7 +103,7 @@ extension Alerting {
     /// An undelivered message is repeated while it is still true.
     mutating func finishWithoutQuorum(_ pending: PendingNotification, failure: DeliveryFailure?) {
         let notification = pending.notification
-        guard isStillSo(pending) else {
+        guard isStillCurrent(pending) else {
             let mayHaveArrived = failure?.mayHaveArrived ?? true
             guard notification.severity == .page, mayHaveArrived else { return }
             // Its resolution may have overtaken it.
@@ -119,12 +119,12 @@ extension Alerting {
         controllers.notifications.add(again, due: now.instant + wait)
     }
 
-    private func isStillSo(_ pending: PendingNotification) -> Bool {
-        let isTrouble =
+    private func isStillCurrent(_ pending: PendingNotification) -> Bool {
+        let isFaultActive =
             pending.notification.deduplicationKey == Self.quorumKey
-            ? monitoring.quorumWatch.trouble != nil
-            : controllers.spokenFor?.channels.contains(pending.channel) ?? false
-        return (pending.notification.severity == .page) == isTrouble
+            ? monitoring.quorumWatch.problem != nil
+            : controllers.pagedForLeader?.channels.contains(pending.channel) ?? false
+        return (pending.notification.severity == .page) == isFaultActive
     }
 }
 
@@ -150,7 +150,7 @@ extension Alerting {
                 raise(
                     subject,
                     Self.title(of: controller),
-                    details: shortfalls.map(\.words) + defects.map(\.words),
+                    details: shortfalls.map(\.displayText) + defects.map(\.displayText),
                     facts: names.map { .controllerLacks($0) }
                 )
             }
@@ -168,9 +168,9 @@ extension Alerting {
     }
 
     /// If the leader cannot use a channel, any controller that can use it reports that there.
-    mutating func speakForLeader() {
+    mutating func pageOnBehalfOfLeader() {
         guard !isLeader, let leader = snapshot.leader, leader != settings.id else {
-            return controllers.spokenFor = nil
+            return controllers.pagedForLeader = nil
         }
         guard let own = monitoring.needs.shortfalls, let lacked = snapshot.publications[leader]?.shortfalls else {
             return
@@ -181,14 +181,14 @@ extension Alerting {
             return plan?.communications.staffChannels.first { $0.id == shortfall.channel }
         }.reduce(into: [Channel]()) { if !$0.contains($1) { $0.append($1) } }
         // Pages sent on behalf of another leader are covered by this leader's incidents.
-        let before = controllers.spokenFor.flatMap { $0.leader == leader ? $0.channels : nil } ?? []
+        let before = controllers.pagedForLeader.flatMap { $0.leader == leader ? $0.channels : nil } ?? []
         guard before != channels else { return }
-        controllers.spokenFor = (leader, channels)
+        controllers.pagedForLeader = (leader, channels)
         let (title, key) = (Self.title(of: leader), IncidentSubject.controller(leader).deduplicationKey)
-        let news = channels.filter { !before.contains($0) }
+        let added = channels.filter { !before.contains($0) }
         let warning = "it is the leader, so other messages may not get through there either"
-        let details = muted.map(\.words) + [warning] + IncidentSubject.controller(leader).lastLines(of: nil)
-        notifyWithoutQuorum(.page, key, title, details, to: news)
+        let details = muted.map(\.displayText) + [warning] + IncidentSubject.controller(leader).lastLines(of: nil)
+        notifyWithoutQuorum(.page, key, title, details, to: added)
         let old = before.filter { !channels.contains($0) }
         notifyWithoutQuorum(.resolved, key, "resolved: \(title)", ["\(leader) can send messages there again"], to: old)
     }
@@ -202,11 +202,11 @@ extension Alerting {
         let set = snapshot.controllerSet
         let blind = set.everyone.filter { snapshot.opinions(of: $0)?.isEmpty != false }
         guard !cluster.applications.isEmpty, !set.isMajority(where: { !blind.contains($0) }) else {
-            controllers.judgingNothingSince = nil
+            controllers.blindSince = nil
             return settle(.verdicts, "a majority of the controllers gives verdicts again")
         }
-        let since = controllers.judgingNothingSince ?? now.instant
-        controllers.judgingNothingSince = since
+        let since = controllers.blindSince ?? now.instant
+        controllers.blindSince = since
         guard now.instant - since >= longestDetection, cluster.openIncident(about: .verdicts) == nil
         else { return }
         raise(
@@ -227,5 +227,5 @@ extension Alerting {
         cluster.applications.values.map { $0.plan.detection.silenceAfter + $0.plan.detection.confirm }.max() ?? .zero
     }
 
-    var blindnessDueAt: Instant? { controllers.judgingNothingSince.map { $0 + longestDetection } }
+    var blindnessDueAt: Instant? { controllers.blindSince.map { $0 + longestDetection } }
 }

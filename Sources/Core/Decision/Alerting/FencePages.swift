@@ -21,7 +21,7 @@ extension Alerting {
             }
         }
         for incident in cluster.openIncidents {
-            guard case .fenceClosings(let application) = incident.subject, calmFences(of: application) <= now.wall
+            guard case .fenceClosings(let application) = incident.subject, fencesStableAt(of: application) <= now.wall
             else { continue }
             settle(incident.subject, "no fence has closed unplanned for \(Self.repeatWindow.text)")
         }
@@ -31,11 +31,11 @@ extension Alerting {
     var fenceDues: [Instant] {
         cluster.openIncidents.compactMap { incident in
             guard case .fenceClosings(let application) = incident.subject else { return nil }
-            return now.instant + (calmFences(of: application) - now.wall)
+            return now.instant + (fencesStableAt(of: application) - now.wall)
         }
     }
 
-    private func calmFences(of application: ApplicationID) -> Timestamp {
+    private func fencesStableAt(of application: ApplicationID) -> Timestamp {
         cluster.applications[application]?.fences.lastClosingAt.map { $0 + Self.repeatWindow } ?? now.wall
     }
 

@@ -12,7 +12,7 @@ extension Alerting {
                 application: reminder.application,
                 incident: reminder.incident,
                 title: reminder.title,
-                details: [reminder.news, reminder.remedy].compactMap { $0 },
+                details: [reminder.changeSummary, reminder.remedy].compactMap { $0 },
                 at: now.wall
             )
             for channel in channels(for: reminder.application) {
@@ -55,7 +55,7 @@ extension Alerting {
         var incident: IncidentID?
         var title: String
         /// What has led to it.
-        var news: String?
+        var changeSummary: String?
         var remedy: String
 
         var key: String {
@@ -85,7 +85,7 @@ extension Alerting {
                 due: Self.next(after: review.remindedAt, from: review.due(every: interval)),
                 application: application,
                 title: "the plan of \(application) is to be reviewed",
-                news: review.news,
+                changeSummary: review.changeSummary,
                 remedy: "when that is done: holdfast plan review \(application) --reason …"
             )
         }
@@ -124,9 +124,11 @@ extension Alerting {
         infrastructureSeenAt = now.instant
         let (found, silent) = equipment
         for (application, state) in cluster.applications where state.plan.reviews != nil {
-            let told = found[application, default: []].sorted()
-            guard told != state.equipment, state.plan.regions.allSatisfy({ !silent.contains($0.id) }) else { continue }
-            record(.followUp(.equipped(application: application, with: told)))
+            let reported = found[application, default: []].sorted()
+            guard reported != state.equipment, state.plan.regions.allSatisfy({ !silent.contains($0.id) }) else {
+                continue
+            }
+            record(.followUp(.equipped(application: application, with: reported)))
         }
     }
 

@@ -5,16 +5,16 @@ struct HostWatch: Sendable {
     /// Agents that are missing because no controller accepts their certificates.
     fileprivate(set) var refused: [AgentID: CertificateFault] = [:]
     /// The expiry times of certificates presented since the last notification.
-    fileprivate var endings: [PeerIdentity: Timestamp] = [:]
-    fileprivate var endingsDueAt: Instant?
+    fileprivate var expiries: [PeerIdentity: Timestamp] = [:]
+    fileprivate var expiriesDueAt: Instant?
     /// The same for agents and controllers, with when each was last presented: a renewed one is not presented again.
     fileprivate var expiring: [PeerIdentity: (end: Timestamp, shownAt: Instant)] = [:]
     /// The open problems that this leader knows were paged.
-    fileprivate var told: [IncidentSubject: [String: Told]] = [:]
+    fileprivate var paged: [IncidentSubject: [String: PagedProblem]] = [:]
     /// When shortages cleared, for as long as a recurrence counts as the same problem.
     fileprivate var ended: [String: Instant] = [:]
 
-    fileprivate struct Told {
+    fileprivate struct PagedProblem {
         var lastSeen: Instant
         /// How long the problem must be absent to count as cleared.
         var patience: Duration
@@ -22,7 +22,7 @@ struct HostWatch: Sendable {
         var end: Instant { lastSeen + patience }
     }
 
-    mutating func stopLeading() { (told, ended, endingsDueAt) = ([:], [:], nil) }
+    mutating func stopLeading() { (paged, ended, expiriesDueAt) = ([:], [:], nil) }
 
     /// Short, so that an operator who frees capacity sees the page resolve; long enough for a restarted agent to sample
     /// again.
@@ -35,21 +35,21 @@ struct HostWatch: Sendable {
     /// A connection reports its certificate every ten minutes.
     fileprivate static let renewedAfter = Duration.seconds(720)
 
-    fileprivate var shortagesOverAt: Instant? { told[.shortages]?.values.map(\.end).min() }
+    fileprivate var shortagesOverAt: Instant? { paged[.shortages]?.values.map(\.end).min() }
 
     /// Records which problems are currently present.
     fileprivate mutating func note(_ names: Set<String>, about subject: IncidentSubject, at now: Instant) {
-        var open = told[subject] ?? [:]
+        var open = paged[subject] ?? [:]
         ended = ended.filter { now - $0.value < Self.patienceAfterRelapse }
         for name in names {
             let first = subject != .shortages ? .zero : ended[name] == nil ? Self.patience : Self.patienceAfterRelapse
-            open[name] = Told(lastSeen: now, patience: open[name]?.patience ?? first)
+            open[name] = PagedProblem(lastSeen: now, patience: open[name]?.patience ?? first)
         }
-        for (name, trouble) in open where trouble.end <= now && !names.contains(name) {
+        for (name, problem) in open where problem.end <= now && !names.contains(name) {
             open[name] = nil
-            if trouble.patience == Self.patience { ended[name] = now }
+            if problem.patience == Self.patience { ended[name] = now }
         }
-        told[subject] = open
+        paged[subject] = open
     }
 }
 
@@ -61,19 +61,19 @@ private struct HostFault: Hashable {
     var state: String
     var region: RegionID
     /// The details and the fix.
-    var words: String
+    var displayText: String
 }
 
 extension Alerting {
-    mutating func note(_ trouble: CertificateFault, of peer: PeerIdentity) {
-        switch (trouble, peer) {
-        case (.endsSoon(let end), .operator): hostWatch.endings[peer] = end
-        case (.endsSoon(let end), _): (hostWatch.endings[peer], hostWatch.expiring[peer]) = (end, (end, now.instant))
+    mutating func note(_ problem: CertificateFault, of peer: PeerIdentity) {
+        switch (problem, peer) {
+        case (.endsSoon(let end), .operator): hostWatch.expiries[peer] = end
+        case (.endsSoon(let end), _): (hostWatch.expiries[peer], hostWatch.expiring[peer]) = (end, (end, now.instant))
         case (_, .agent(let region, let id)):
             // A peer with a rejected certificate has not proven its key, so this can only explain why a known agent is
             // missing.
             guard let agent = monitoring.agents[id], agent.region == region, !agent.isConnected else { return }
-            hostWatch.refused[id] = trouble
+            hostWatch.refused[id] = problem
         // Their own programs report the error.
         case (_, .operator), (_, .controller): return
         }
@@ -81,40 +81,40 @@ extension Alerting {
 
     /// Pages once for each problem, and resolves the incident when none is left.
     mutating func pageAboutHosts() {
-        forgetThoseLetIn()
-        tell(refusals + expiringCertificates, about: .certificates)
-        tell(shortages, about: .shortages)
-        mentionEndings()
+        forgetReconnectedAgents()
+        pageAbout(refusals + expiringCertificates, about: .certificates)
+        pageAbout(shortages, about: .shortages)
+        notifyOfExpiries()
     }
 
-    private mutating func forgetThoseLetIn() {
+    private mutating func forgetReconnectedAgents() {
         guard !hostWatch.refused.isEmpty else { return }
         hostWatch.refused = hostWatch.refused.filter { id, _ in
             monitoring.agents[id].map { !$0.isConnected && !$0.isDrained } ?? false
         }
     }
 
-    private mutating func tell(_ found: [HostFault], about subject: IncidentSubject) {
-        let known = hostWatch.told[subject] ?? [:]
+    private mutating func pageAbout(_ found: [HostFault], about subject: IncidentSubject) {
+        let known = hostWatch.paged[subject] ?? [:]
         let isNewLeader = context.leadsSince.map { now.instant < $0 + Self.timeToHearAll } ?? false
-        let news = found.filter { trouble in
-            guard known[trouble.name] == nil else { return false }
+        let newEntries = found.filter { problem in
+            guard known[problem.name] == nil else { return false }
             // A new leader knows it from the incident, also where the agent comes back a moment later.
-            guard isNewLeader, hostWatch.ended[trouble.name] == nil else { return true }
-            return !cluster.hasReported(.hostFault(trouble.name), about: subject)
+            guard isNewLeader, hostWatch.ended[problem.name] == nil else { return true }
+            return !cluster.hasReported(.hostFault(problem.name), about: subject)
         }
         hostWatch.note(Set(found.map(\.name)), about: subject, at: now.instant)
-        if let first = news.first {
-            let regions = Set(news.map(\.region.rawValue)).sorted().joined(separator: ", ")
-            let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
+        if let first = newEntries.first {
+            let regions = Set(newEntries.map(\.region.rawValue)).sorted().joined(separator: ", ")
+            let more = newEntries.count == 1 ? "" : ", and \(newEntries.count - 1) more"
             return raise(
                 subject,
                 "\(regions): \(first.name) \(first.state)\(more)",
-                details: news.map(\.words),
-                facts: news.map { .hostFault($0.name) }
+                details: newEntries.map(\.displayText),
+                facts: newEntries.map { .hostFault($0.name) }
             )
         }
-        guard hostWatch.told[subject]?.isEmpty == true, cluster.openIncident(about: subject) != nil,
+        guard hostWatch.paged[subject]?.isEmpty == true, cluster.openIncident(about: subject) != nil,
             hasHeardAllHosts
         else { return }
         settle(subject, "nothing of it is left")
@@ -133,27 +133,30 @@ extension Alerting {
     // MARK: Expiring certificates
 
     /// Sends one note a month ahead for all certificates that were issued together.
-    private mutating func mentionEndings() {
-        guard !hostWatch.endings.isEmpty else { return }
-        guard let due = hostWatch.endingsDueAt else {
-            return hostWatch.endingsDueAt = now.instant + Self.timeToHearAll
+    private mutating func notifyOfExpiries() {
+        guard !hostWatch.expiries.isEmpty else { return }
+        guard let due = hostWatch.expiriesDueAt else {
+            return hostWatch.expiriesDueAt = now.instant + Self.timeToHearAll
         }
         guard due <= now.instant else { return }
-        let endings = hostWatch.endings.sorted { ($0.value, $0.key.words) < ($1.value, $1.key.words) }
-        (hostWatch.endings, hostWatch.endingsDueAt) = ([:], nil)
+        let expiries = hostWatch.expiries.sorted { ($0.value, $0.key.displayText) < ($1.value, $1.key.displayText) }
+        (hostWatch.expiries, hostWatch.expiriesDueAt) = ([:], nil)
         let fact = { (peer: PeerIdentity, end: Timestamp) in
-            IncidentFact.certificateExpires(holder: peer.words, at: end)
+            IncidentFact.certificateExpires(holder: peer.displayText, at: end)
         }
-        let unreported = endings.filter { !cluster.hasEverReported(fact($0.key, $0.value), about: .certificates) }
-        let news = unreported.map { peer, end in "the certificate of \(peer.words) ends at \(end): \(peer.renewal)" }
-        guard !news.isEmpty, let first = endings.first?.value else { return }
+        let unreported = expiries.filter { !cluster.hasEverReported(fact($0.key, $0.value), about: .certificates) }
+        let newEntries = unreported.map { peer, end in
+            "the certificate of \(peer.displayText) ends at \(end): \(peer.renewal)"
+        }
+        guard !newEntries.isEmpty, let first = expiries.first?.value else { return }
         let title =
-            news.count == 1 ? "a certificate ends at \(first)" : "\(news.count) certificates end, the first at \(first)"
+            newEntries.count == 1
+            ? "a certificate ends at \(first)" : "\(newEntries.count) certificates end, the first at \(first)"
         let id = cluster.nextIncident
         record(.incident(.opened(id, about: .certificates, title)))
-        record(.incident(.noted(id, news, facts: unreported.map { fact($0.key, $0.value) })))
+        record(.incident(.noted(id, newEntries, facts: unreported.map { fact($0.key, $0.value) })))
         record(.incident(.resolved(id: id, by: nil, reason: "there is time to renew them")))
-        notify(.note, .certificates, id, title, news, to: channels(for: nil))
+        notify(.note, .certificates, id, title, newEntries, to: channels(for: nil))
     }
 
     /// Certificates that expire within a week. They are paged until they are renewed.
@@ -162,12 +165,12 @@ extension Alerting {
             guard now.instant < shown.shownAt + HostWatch.renewedAfter, shown.end > now.wall,
                 shown.end - now.wall < HostWatch.lastWarning, let region = region(of: peer)
             else { return nil }
-            let name = "the expiring certificate of \(peer.words)"
+            let name = "the expiring certificate of \(peer.displayText)"
             return HostFault(
                 name: name,
                 state: "ends at \(shown.end.text)",
                 region: region,
-                words: "\(name) ends at \(shown.end): \(peer.renewal)"
+                displayText: "\(name) ends at \(shown.end): \(peer.renewal)"
             )
         }.sorted { $0.name < $1.name }
     }
@@ -183,22 +186,22 @@ extension Alerting {
     /// When the leader checks the hosts again without any event.
     var hostDues: [Instant] {
         [
-            hostWatch.endingsDueAt, hostWatch.shortagesOverAt,
+            hostWatch.expiriesDueAt, hostWatch.shortagesOverAt,
             context.leadsSince.map { $0 + Self.timeToHearAll },
             hostWatch.expiring.values.map { $0.shownAt + HostWatch.renewedAfter }.filter { $0 > now.instant }.min(),
         ].compactMap { $0 }
     }
 
     fileprivate var refusals: [HostFault] {
-        hostWatch.refused.sorted { $0.key < $1.key }.compactMap { id, trouble in
+        hostWatch.refused.sorted { $0.key < $1.key }.compactMap { id, problem in
             guard let region = monitoring.agents[id]?.region else { return nil }
             let peer = PeerIdentity.agent(region: region, id: id)
             return HostFault(
-                name: "the certificate of \(peer.words)",
-                state: trouble.hasExpired ? "has expired" : "is refused",
+                name: "the certificate of \(peer.displayText)",
+                state: problem.hasExpired ? "has expired" : "is refused",
                 region: region,
-                words:
-                    "the certificate of \(peer.words) \(trouble.words(of: peer)); its fences are closed when its leases have ended"
+                displayText:
+                    "the certificate of \(peer.displayText) \(problem.displayText(of: peer)); its fences are closed when its leases have ended"
             )
         }
     }
@@ -215,7 +218,7 @@ extension Alerting {
                     name: name,
                     state: "runs out",
                     region: agent.region,
-                    words: "\(name): \(shortage.text)"
+                    displayText: "\(name): \(shortage.text)"
                 )
             }
         }
@@ -231,13 +234,13 @@ extension Alerting {
     }
 
     /// Host problems that could spoil a failover of the application unless they are fixed.
-    func troubleOfHosts(of state: ApplicationState) -> [String] {
+    func hostProblems(of state: ApplicationState) -> [String] {
         let regions = state.plan.regions.map(\.id)
-        let members = monitoring.storeMembers(at: now).faults.map(\.words)
+        let members = monitoring.storeMembers(at: now).faults.map(\.displayText)
         let store = cluster.openIncident(about: .store).map { "\($0.headline): holdfast incidents show \($0.id)" }
-        let troubles =
+        let problems =
             refusals.filter { regions.contains($0.region) } + shortages(of: monitoring.agents(of: state.plan))
-        return (members.isEmpty ? [store].compactMap { $0 } : members) + troubles.map(\.words)
+        return (members.isEmpty ? [store].compactMap { $0 } : members) + problems.map(\.displayText)
     }
 }
 
@@ -245,7 +248,7 @@ extension CertificateFault {
     fileprivate var hasExpired: Bool { if case .expired = self { true } else { false } }
     fileprivate var isEarly: Bool { if case .notValidBefore = self { true } else { false } }
 
-    fileprivate func words(of peer: PeerIdentity) -> String {
+    fileprivate func displayText(of peer: PeerIdentity) -> String {
         switch self {
         case .endsSoon(let end): "ends at \(end): \(peer.renewal)"
         case .expired(let end): "expired at \(end): \(peer.renewal)"
@@ -258,7 +261,7 @@ extension CertificateFault {
 }
 
 extension PeerIdentity {
-    fileprivate var words: String {
+    fileprivate var displayText: String {
         switch self {
         case .agent(_, let id): "agent \(id)"
         case .controller(let id): "controller \(id)"
@@ -269,7 +272,7 @@ extension PeerIdentity {
     fileprivate var renewingCommand: String {
         switch self {
         case .agent(let region, let id): "holdfast pki issue agent \(region) \(id) --renew"
-        case .controller, .operator: "holdfast pki issue \(words) --renew"
+        case .controller, .operator: "holdfast pki issue \(displayText) --renew"
         }
     }
 

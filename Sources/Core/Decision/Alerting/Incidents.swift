@@ -102,8 +102,8 @@ extension Alerting {
     }
 
     /// The channels of a contact named in the plans.
-    func channels(to person: OperatorName, in incident: Incident) -> [Channel] {
-        plans(in: incident).compactMap { $0.channel(to: person.rawValue) }
+    func channels(to operatorName: OperatorName, in incident: Incident) -> [Channel] {
+        plans(in: incident).compactMap { $0.channel(to: operatorName.rawValue) }
     }
 
     func channelsOfAll(in incident: Incident) -> [Channel] { plans(in: incident).flatMap(\.staffChannels).unique }
@@ -152,7 +152,7 @@ extension IncidentSubject {
     }
 
     func command(of incident: IncidentID?) -> String {
-        let words: String =
+        let displayText: String =
             switch self {
             case .region(let region, _), .verdict(let region, _): "explain \(region)"
             case .execution(let execution, _): "executions show \(execution)"
@@ -163,7 +163,7 @@ extension IncidentSubject {
             case .restored, .quorum: "status"
             case .dns, .store: incident.map { "incidents show \($0)" } ?? "status"
             }
-        return "holdfast \(words)"
+        return "holdfast \(displayText)"
     }
 }
 
@@ -179,8 +179,8 @@ extension Alerting {
             return answer(request, .done, "incident \(id) is updated")
         }
         guard incident.resolvedAt == nil else { return answer(request, .refused, "incident \(id) is resolved") }
-        if case .handOver(_, let person) = command {
-            return handOver(incident, to: person, for: request, by: name)
+        if case .handOver(_, let operatorName) = command {
+            return handOver(incident, to: operatorName, for: request, by: name)
         }
         if case .resolve(_, let reason) = command {
             gathering.end(id)
@@ -195,18 +195,18 @@ extension Alerting {
     /// Notifies the new commander, if a plan has the contact, and those who were paged.
     private mutating func handOver(
         _ incident: Incident,
-        to person: OperatorName,
+        to operatorName: OperatorName,
         for request: RequestNumber,
         by name: OperatorName
     ) {
         if let refusal = context.refusalOfNewRecords { return answer(request, .refused, refusal) }
-        record(.incident(.handedOver(id: incident.id, to: person, by: name)))
-        let own = channels(to: person, in: incident)
-        let title = "\(person) leads the work on: \(incident.headline)"
+        record(.incident(.handedOver(id: incident.id, to: operatorName, by: name)))
+        let own = channels(to: operatorName, in: incident)
+        let title = "\(operatorName) leads the work on: \(incident.headline)"
         let recipients = (own + channelsWithPage(about: incident)).unique
         notify(.note, incident.subject, incident.id, title, ["\(name) has handed it over"], to: recipients)
-        let advice = own.isEmpty ? "; tell \(person) yourself: the plan has no such contact" : ""
-        answer(request, .done, "\(person) leads the work on incident \(incident.id)\(advice)")
+        let advice = own.isEmpty ? "; tell \(operatorName) yourself: the plan has no such contact" : ""
+        answer(request, .done, "\(operatorName) leads the work on incident \(incident.id)\(advice)")
     }
 }
 

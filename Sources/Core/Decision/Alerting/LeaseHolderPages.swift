@@ -10,7 +10,7 @@ struct LeaseHolderWatch: Sendable {
 
 extension Alerting {
     /// Two hosts with one certificate keep disconnecting each other, so only one reports at a time.
-    mutating func pageAboutDouble(of agent: AgentID) {
+    mutating func pageAboutDuplicate(of agent: AgentID) {
         for application in (monitoring.agents[agent]?.hello?.fences ?? []).map(\.application)
         where cluster.applications[application] != nil {
             raiseOnce(
@@ -28,23 +28,23 @@ extension Alerting {
     /// A lease holder that knows a later epoch than the store shows that the store was rolled back (safety contract,
     /// 3.1 rule 8).
     mutating func pageAboutLaterEpochs() {
-        for application in monitoring.leases.keepers.keys {
-            guard let keeper = monitoring.leases.keepers[application],
+        for application in monitoring.leases.grantors.keys {
+            guard let grantor = monitoring.leases.grantors[application],
                 let region = cluster.applications[application]?.assignment.region,
-                guardians.pagedClaims[application, default: []] != keeper.guardiansAhead
+                leaseHolders.pagedClaims[application, default: []] != grantor.leaseHoldersAhead
             else { continue }
-            guardians.pagedClaims[application] = keeper.guardiansAhead
-            guard !keeper.guardiansAhead.isEmpty else { continue }
-            let epoch = keeper.snapshot.assignment.epoch
+            leaseHolders.pagedClaims[application] = grantor.leaseHoldersAhead
+            guard !grantor.leaseHoldersAhead.isEmpty else { continue }
+            let epoch = grantor.snapshot.assignment.epoch
             raise(
                 about: region,
                 of: application,
                 "an agent knows a later epoch than the store; no leases are granted",
-                details: keeper.guardiansAhead.map { claim in
+                details: grantor.leaseHoldersAhead.map { claim in
                     "agent \(claim.agent) knows epoch \(claim.epoch), the store has \(epoch)"
                 } + [
                     "if the store was set back to an older state: stop the controllers and run holdfast restore with the last backup",
-                    "if an agent is wrong: holdfast agents drain \(keeper.guardiansAhead[0].agent) --reason …",
+                    "if an agent is wrong: holdfast agents drain \(grantor.leaseHoldersAhead[0].agent) --reason …",
                 ]
             )
         }
@@ -55,18 +55,18 @@ extension Alerting {
 // hosts are refused.
 extension Alerting {
     /// One page covers all lease holders that are lost together, as with a rack.
-    mutating func pageAboutLostGuardians() {
-        for (region, guardians) in lostGuardians(at: now.instant).sorted(by: { $0.key < $1.key }) {
+    mutating func pageAboutLostLeaseHolders() {
+        for (region, leaseHolders) in lostLeaseHolders(at: now.instant).sorted(by: { $0.key < $1.key }) {
             let subject = IncidentSubject.guardians(region)
             let known = cluster.openIncident(about: subject)
-            let news = guardians.filter { known?.saysLost($0.agent) != true }
-            guard !news.isEmpty else { continue }
-            let names = news.map(\.agent.rawValue).joined(separator: ", ")
+            let newlyLost = leaseHolders.filter { known?.reportsLost($0.agent) != true }
+            guard !newlyLost.isEmpty else { continue }
+            let names = newlyLost.map(\.agent.rawValue).joined(separator: ", ")
             raise(
                 subject,
                 "\(region): fences closed after the loss of \(names)",
-                details: news.map(\.words),
-                facts: news.map { .agentSilent($0.agent) }
+                details: newlyLost.map(\.displayText),
+                facts: newlyLost.map { .agentSilent($0.agent) }
             )
         }
         for incident in cluster.openIncidents {
@@ -76,9 +76,9 @@ extension Alerting {
 
     /// The incident ends when all agents that it names are back, however long that takes.
     private mutating func review(_ incident: Incident, about region: RegionID) {
-        let told = monitoring.agents.all(in: region) { !$0.isDrained && incident.saysLost($0.id) }
-        let back = told.filter { $0.isHeard(within: Detection.patience, at: now.instant) }
-        if back.count == told.count || !hasActive(in: region) {
+        let reportedLost = monitoring.agents.all(in: region) { !$0.isDrained && incident.reportsLost($0.id) }
+        let back = reportedLost.filter { $0.isHeard(within: Detection.patience, at: now.instant) }
+        if back.count == reportedLost.count || !hasActive(in: region) {
             return settle(incident.subject, "no agent of \(region) is missing, or nothing is active there")
         }
         for agent in back {
@@ -138,7 +138,7 @@ private struct LostLeaseHolder {
     var agent: AgentID
     var applications: [ApplicationID]
 
-    var words: String {
+    var displayText: String {
         """
         agent \(agent) is silent, so its fence has closed for \(applications.map(\.rawValue).joined(separator: ", ")): start it, \
         or holdfast agents drain \(agent) --reason …
@@ -148,31 +148,31 @@ private struct LostLeaseHolder {
 
 extension Incident {
     /// Whether its last entry about that agent is the loss.
-    fileprivate func saysLost(_ agent: AgentID) -> Bool {
+    fileprivate func reportsLost(_ agent: AgentID) -> Bool {
         facts.position(of: .agentSilent(agent)) ?? -1 > facts.position(of: .agentBack(agent)) ?? -1
     }
 }
 
 extension Alerting {
     /// By region, if it is still healthy: otherwise operators are paged about the region.
-    fileprivate func lostGuardians(at now: Instant) -> [RegionID: [LostLeaseHolder]] {
+    fileprivate func lostLeaseHolders(at now: Instant) -> [RegionID: [LostLeaseHolder]] {
         let silent = monitoring.agents.all {
-            $0.pulse.isUnheard(for: Detection.patience, at: now) && $0.pulse.isExpected(at: now)
+            $0.liveness.isUnheard(for: Detection.patience, at: now) && $0.liveness.isExpected(at: now)
         }
         guard !silent.isEmpty else { return [:] }
         let healthy = Dictionary(
-            grouping: cluster.applications.values.filter(monitoring.isWell),
+            grouping: cluster.applications.values.filter(monitoring.isKnownHealthy),
             by: \.assignment.region
         )
         var lost: [RegionID: [LostLeaseHolder]] = [:]
         for agent in silent {
             let guarded = (healthy[agent.region] ?? []).map(\.plan).filter { agent.lease(of: $0.application) != nil }
-            guard guarded.contains(where: { agent.isMissing(after: $0.detection.toleratedGuardianSilence, at: now) })
+            guard guarded.contains(where: { agent.isMissing(after: $0.detection.toleratedLeaseHolderSilence, at: now) })
             else {
                 continue
             }
-            let guardian = LostLeaseHolder(agent: agent.id, applications: guarded.map(\.application))
-            lost[agent.region, default: []].append(guardian)
+            let leaseHolder = LostLeaseHolder(agent: agent.id, applications: guarded.map(\.application))
+            lost[agent.region, default: []].append(leaseHolder)
         }
         return lost
     }
@@ -193,15 +193,15 @@ extension Alerting {
         guard snapshot.controllerSet.everyone.count > 1 else { return }
         let thin = thinLeases
         guard !thin.isEmpty else {
-            guardians.thinSince = nil
+            leaseHolders.thinSince = nil
             return settle(.leases, "every lease has a grant to spare again, or has ended")
         }
-        let since = guardians.thinSince ?? now.instant
-        guardians.thinSince = since
+        let since = leaseHolders.thinSince ?? now.instant
+        leaseHolders.thinSince = since
         guard now.instant - since >= Self.thinPatience, cluster.openIncident(about: .leases) == nil else {
             return
         }
-        let lines = thin.sorted { $0.key < $1.key }.map { Self.words(of: $0.key, guardians: $0.value) }
+        let lines = thin.sorted { $0.key < $1.key }.map { Self.displayText(of: $0.key, leaseHolders: $0.value) }
         let regions = Set(thin.keys.map(\.region)).sorted().map(\.rawValue).joined(separator: ", ")
         let missing = snapshot.controllerSet.everyone.filter { controller in
             thin.keys.contains { !$0.granting.contains(controller) }
@@ -210,21 +210,21 @@ extension Alerting {
             .leases,
             "losing one more controller fences \(regions)",
             details: lines + missing.flatMap(causes),
-            facts: missing.filter { !context.isThere($0) }.flatMap(storeFaults).map(\.fact)
+            facts: missing.filter { !context.isOnline($0) }.flatMap(storeFaults).map(\.fact)
         )
     }
 
     /// Why a controller gives lease holders no grants, and the fix. Its member of etcd is often lost with it.
     private func causes(ofMissing controller: ControllerID) -> [String] {
         let title = "controller \(snapshot.title(of: controller))"
-        guard !context.isThere(controller) else {
+        guard !context.isOnline(controller) else {
             return [
                 "\(title) is online, but these agents get no grants from it: \(snapshot.connecting(to: controller))"
             ]
         }
         return [
             "\(title) is down or cut off: restart no other, and on its host run systemctl start holdfast-controller"
-        ] + storeFaults(beside: controller).map(\.words)
+        ] + storeFaults(beside: controller).map(\.displayText)
     }
 
     private func storeFaults(beside controller: ControllerID) -> [StoreMembers.Fault] {
@@ -233,9 +233,9 @@ extension Alerting {
         }
     }
 
-    private static func words(of lease: ThinLease, guardians: Int) -> String {
+    private static func displayText(of lease: ThinLease, leaseHolders: Int) -> String {
         let names = lease.granting.map(\.rawValue).joined(separator: ", ")
-        let who = guardians == 1 ? "1 agent holds" : "\(guardians) agents hold"
+        let who = leaseHolders == 1 ? "1 agent holds" : "\(leaseHolders) agents hold"
         return "\(lease.application) in \(lease.region): \(who) grants of \(names) only, and all of them are needed"
     }
 

@@ -20,14 +20,14 @@ extension Alerting {
     mutating func watchExposure() {
         guard now.instant >= lossWatch.hours.dueAt, !monitoring.isBlind(at: now.instant) else { return }
         let measured = cluster.applications.values.filter(\.plan.measuresLoss)
-        let sights = measured.filter(monitoring.isWell).map { state in
-            ExposureWatch.Sight(
+        let samples = measured.filter(monitoring.isKnownHealthy).map { state in
+            ExposureWatch.Sample(
                 application: state.plan.application,
                 loss: monitoring.losses(of: state, at: now.instant).compactMap { $0.loss?.loss }.min(),
                 limit: state.plan.objectives.rpo
             )
         }
-        lossWatch.hours.add(sights, at: now)
+        lossWatch.hours.add(samples, at: now)
         guard isLeader else { return }
         if !measured.isEmpty { recordExposure() }
         pageAboutExposure()
@@ -57,7 +57,7 @@ extension Alerting {
             }
             return
         }
-        guard monitoring.isWell(state) else {
+        guard monitoring.isKnownHealthy(state) else {
             lossWatch.exposedSince[application] = nil
             return
         }
@@ -137,7 +137,7 @@ extension ClusterState {
 /// last one. Time before a controller's start does not count.
 struct ExposureWatch: Sendable {
     /// One sample of an application's possible loss.
-    struct Sight: Sendable {
+    struct Sample: Sendable {
         var application: ApplicationID
         /// `nil` if unknown.
         var loss: Duration?
@@ -150,38 +150,41 @@ struct ExposureWatch: Sendable {
         fileprivate(set) var exposures: [ApplicationID: HourlyExposure] = [:]
     }
 
-    private var lookedAt: Instant?
+    private var sampledAt: Instant?
     /// The last one is still running.
     private(set) var hours: [Hour] = []
 
     var ended: ArraySlice<Hour> { hours.dropLast() }
-    var dueAt: Instant { lookedAt.map { $0 + Self.betweenLooks } ?? .boot }
+    var dueAt: Instant { sampledAt.map { $0 + Self.sampleInterval } ?? .boot }
 
     /// The current value counts for the time since the last sample, up to two intervals.
-    mutating func add(_ sights: [Sight], at now: Moment) {
-        let span = lookedAt.map { min(now.instant - $0, Self.betweenLooks * 2) } ?? .zero
-        lookedAt = now.instant
+    mutating func add(_ samples: [Sample], at now: Moment) {
+        let span = sampledAt.map { min(now.instant - $0, Self.sampleInterval * 2) } ?? .zero
+        sampledAt = now.instant
         let start = now.wall.floored(to: .hour)
         if hours.last?.start != start { hours.append(Hour(start: start)) }
         hours.removeFirst(max(0, hours.count - Self.mostHours))
-        for sight in sights {
-            hours[hours.count - 1].exposures[sight.application, default: HourlyExposure(application: sight.application)]
-                .add(sight, for: span)
+        for sample in samples {
+            hours[hours.count - 1].exposures[
+                sample.application,
+                default: HourlyExposure(application: sample.application)
+            ]
+            .add(sample, for: span)
         }
     }
 
     /// A peak that is shorter may be missed.
-    private static var betweenLooks: Duration { .seconds(5) }
+    private static var sampleInterval: Duration { .seconds(5) }
     /// A cluster that has no leader for longer has bigger problems.
     private static var mostHours: Int { 24 }
 }
 
 extension HourlyExposure {
-    fileprivate mutating func add(_ sight: ExposureWatch.Sight, for span: Duration) {
+    fileprivate mutating func add(_ sample: ExposureWatch.Sample, for span: Duration) {
         watched += span
-        guard let loss = sight.loss else { return unknown += span }
+        guard let loss = sample.loss else { return unknown += span }
         // Rounding up to whole seconds yields fewer new maxima to journal, and is precise enough.
         worst = max(worst ?? .zero, .seconds((loss + .milliseconds(999)).components.seconds))
-        if let limit = sight.limit, loss > limit { exceeded += span }
+        if let limit = sample.limit, loss > limit { exceeded += span }
     }
 }

@@ -40,13 +40,13 @@ extension Alerting {
 
     /// The contacts on call for an application. If they are unknown or none can be paged, this is everyone in the rota;
     /// likewise in a calendar gap if no other channel can page. Paging one too many is better than paging no one.
-    func peopleOnCall(for application: ApplicationID) -> [Contact] {
+    func onCallContacts(for application: ApplicationID) -> [Contact] {
         guard let communications = cluster.applications[application]?.plan.communications,
             let rota = communications.onCall
         else { return [] }
         let everyone = communications.contacts.filter { rota.turns.isEmpty || rota.turns.contains($0.id) }
         guard let (source, turn) = onCall.turns[application], source == rota else { return everyone }
-        if turn.contacts.isEmpty { return communications.staffChannels.contains(where: \.wakesPeople) ? [] : everyone }
+        if turn.contacts.isEmpty { return communications.staffChannels.contains(where: \.canPage) ? [] : everyone }
         let present = communications.contacts.filter { turn.contacts.contains($0.id) }
         return present.contains { communications.channel(to: $0.id.rawValue) != nil } ? present : everyone
     }
@@ -54,8 +54,8 @@ extension Alerting {
     /// The channels that get every page and note about an application, with those of the on-call contacts.
     func pagers(of application: ApplicationID) -> [Channel] {
         guard let communications = cluster.applications[application]?.plan.communications else { return [] }
-        let alerting = peopleOnCall(for: application).compactMap { communications.channel(to: $0.id.rawValue) }
-        return (communications.staffChannels + alerting).unique
+        let onCallChannels = onCallContacts(for: application).compactMap { communications.channel(to: $0.id.rawValue) }
+        return (communications.staffChannels + onCallChannels).unique
     }
 
     /// An escalation step of an incident, and when it is due.
@@ -70,16 +70,16 @@ extension Alerting {
 
     var escalations: [DueEscalation] {
         cluster.openIncidents.filter { $0.subject.isLossOfService && $0.acknowledgedBy == nil }.flatMap { incident in
-            cluster.unwell(in: incident).flatMap { escalations(of: incident, for: $0) }
+            cluster.unavailableApplications(in: incident).flatMap { escalations(of: incident, for: $0) }
         }
     }
 
     private func escalations(of incident: Incident, for state: ApplicationState) -> [DueEscalation] {
         let (application, communications) = (state.plan.application, state.plan.communications)
-        let told = incident.escalatedTo[application, default: []]
+        let pagedChannels = incident.escalatedTo[application, default: []]
         let since = max(incident.openedAt, state.lossSince ?? incident.openedAt)
         return communications.escalation.compactMap { step in
-            let channels = step.to.compactMap(communications.channel(to:)).filter { !told.contains($0.id) }
+            let channels = step.to.compactMap(communications.channel(to:)).filter { !pagedChannels.contains($0.id) }
             guard !channels.isEmpty else { return nil }
             return DueEscalation(
                 incident: incident.id,
@@ -94,5 +94,5 @@ extension Alerting {
 
 extension Channel {
     /// Every channel but the controller's log can.
-    fileprivate var wakesPeople: Bool { uses.kind != .log }
+    fileprivate var canPage: Bool { uses.kind != .log }
 }

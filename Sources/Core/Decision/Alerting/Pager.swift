@@ -20,16 +20,18 @@ extension Alerting {
             // Someone whose shift has begun since need not be paged for an acknowledged incident.
             let channels =
                 incident.acknowledgedBy == nil ? channels(of: incident) : channelsOfAll(in: incident)
-            let untold = channels.filter { !incident.told.contains($0.id) }
-            notify(.page, incident.subject, incident.id, incident.headline, [], to: untold)
+            let unnotified = channels.filter { !incident.pagedChannels.contains($0.id) }
+            notify(.page, incident.subject, incident.id, incident.headline, [], to: unnotified)
         }
-        for incident in cluster.endsToTell { notifyOfEnd(of: incident, incident.overSince) }
+        for incident in cluster.undeliveredResolutions { notifyOfEnd(of: incident, incident.overSince) }
     }
 
     /// Pages newly added channels about open incidents: before the first plan, no one could be notified at all.
     mutating func pageChannels(besides old: [ChannelID]) {
         for incident in cluster.openIncidents where incident.acknowledgedBy == nil {
-            let new = channelsOfAll(in: incident).filter { !old.contains($0.id) && !incident.told.contains($0.id) }
+            let new = channelsOfAll(in: incident).filter {
+                !old.contains($0.id) && !incident.pagedChannels.contains($0.id)
+            }
             notify(.page, incident.subject, incident.id, incident.headline, [incident.cause].compactMap { $0 }, to: new)
         }
     }
@@ -43,9 +45,9 @@ extension Alerting {
         let limit = NotificationQueue.retry.attempts
         let pause = min(failure.retryAfter ?? .zero, NotificationQueue.longestPause)
         let isTriedSoon = failure.mayRetry && pending.attempt < limit
-        let told = NotificationQueue.triesUntilTold
+        let threshold = NotificationQueue.attemptsBeforeRecordingFailure
         // The failure is recorded once; further attempts are silent until one succeeds.
-        if pending.attempt == told || !isTriedSoon && pending.attempt < told {
+        if pending.attempt == threshold || !isTriedSoon && pending.attempt < threshold {
             noteFailed(pending.notification, on: pending.channel.id, failure.reason)
         }
         if isTriedSoon {
@@ -70,7 +72,7 @@ extension Alerting {
                 )
             )
         )
-        correctWhatCustomersRead(after: notification, on: pending.channel.id)
+        correctAnnouncement(after: notification, on: pending.channel.id)
         if !isOwed(notification, on: pending.channel.id) { correct(pending) }
     }
 
@@ -214,7 +216,7 @@ struct NotificationQueue: Sendable {
 
     static let retry = RetryPolicy(attempts: 8, backoff: .seconds(1), longestBackoff: .seconds(60))
     /// After a few seconds the failure is no longer transient, and should show in `holdfast status`.
-    static let triesUntilTold = 3
+    static let attemptsBeforeRecordingFailure = 3
     /// The longest `retryAfter` that is honoured: a page is worth the risk of another rejection.
     static let longestPause = Duration.seconds(600)
 

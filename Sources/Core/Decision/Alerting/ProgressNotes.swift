@@ -5,12 +5,13 @@ extension Alerting {
     /// Sends an update on each outage, as often as its applications' plans ask: operators' notes since the last update,
     /// and what Holdfast knows. The time of the last update is in the incident's timeline, so the next leader knows it
     /// too.
-    mutating func tellProgress() {
+    mutating func sendProgressUpdates() {
         for (incident, due) in progressNotes where due <= now.wall {
             let notes = incident.timeline.filter { $0.at > incident.lastProgress && $0.by != nil }.map(\.text)
             let asked = notes.isEmpty ? incident.commander.map { incident.question(to: $0) } : nil
             let lines =
-                notes + (asked.map { [$0] } ?? []) + cluster.unwell(in: incident).prefix(Self.mostLines).map(situation)
+                notes + (asked.map { [$0] } ?? [])
+                + cluster.unavailableApplications(in: incident).prefix(Self.mostLines).map(situation)
             let age = (now.wall - incident.openedAt).brief
             let title = "open for \(age.text): \(incident.headline)"
             record(.incident(.noted(incident.id, [title] + lines, facts: [.progress])))
@@ -19,7 +20,8 @@ extension Alerting {
     }
 
     private func readers(of incident: Incident) -> [Channel] {
-        cluster.unwell(in: incident).map(\.plan.communications).filter { $0.updates != nil }.flatMap { plan in
+        cluster.unavailableApplications(in: incident).map(\.plan.communications).filter { $0.updates != nil }.flatMap {
+            plan in
             plan.updatesTo.map { names in plan.channels.filter { names.contains($0.id) } } ?? channels(of: incident)
         }.unique
     }
@@ -45,7 +47,7 @@ extension Alerting {
     /// The incidents that get updates, and when each next one is due.
     var progressNotes: [(incident: Incident, due: Timestamp)] {
         cluster.openIncidents.filter(\.subject.isLossOfService).compactMap { incident in
-            let pause = cluster.unwell(in: incident).compactMap(\.plan.communications.updates).min()
+            let pause = cluster.unavailableApplications(in: incident).compactMap(\.plan.communications.updates).min()
             return pause.map { (incident, incident.lastProgress + $0) }
         }
     }

@@ -11,13 +11,13 @@ extension Alerting {
             let open = cluster.openIncident(about: .region(pair.region, pair.application))
         {
             // Not paged: operators already know of a verdict at least as bad.
-            let news = "\(pair.application): \(verdict.words(onActive: pair.region))"
-            return record(.incident(.noted(open.id, [news] + evidence)))
+            let update = "\(pair.application): \(verdict.displayText(onActive: pair.region))"
+            return record(.incident(.noted(open.id, [update] + evidence)))
         }
         raise(
             about: pair.region,
             of: pair.application,
-            verdict.words(onActive: pair.region),
+            verdict.displayText(onActive: pair.region),
             details: evidence
                 + (monitoring.assessment(of: pair.region, for: pair.application)?.hints(by: state.plan) ?? []),
             fact: .verdict(pair.region, verdict)
@@ -30,7 +30,7 @@ extension Alerting {
         guard cluster.openIncident(about: subject) != nil,
             cluster.applications[pair.application]?.openProposal == nil,
             !cluster.isBeingRecovered(pair.application),
-            monitoring.leases.keepers[pair.application]?.guardiansAhead.isEmpty ?? true
+            monitoring.leases.grantors[pair.application]?.leaseHoldersAhead.isEmpty ?? true
         else { return }
         settle(subject, "\(pair.region) is healthy again")
     }
@@ -113,8 +113,8 @@ extension Alerting {
             guard state.assignment.region == gathered.region, let judge = monitoring.verdicts.judges[pair] else {
                 return false
             }
-            let told = state.verdicts[gathered.region]
-            return [judge.assessment?.verdict, judge.standing].contains { $0 != told && $0 != .healthy }
+            let recorded = state.verdicts[gathered.region]
+            return [judge.assessment?.verdict, judge.standing].contains { $0 != recorded && $0 != .healthy }
         }
     }
 

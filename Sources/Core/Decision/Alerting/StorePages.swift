@@ -12,11 +12,11 @@ struct StoreWatch: Sendable {
     /// The faults of etcd's members, by their summaries.
     fileprivate var faults: [String: StandingFault] = [:]
     /// Whether store maintenance succeeds; `nil` until this leader has a result.
-    fileprivate var isKeptSmall: Bool?
+    fileprivate var isCompacted: Bool?
     /// Why maintenance failed, until operators are paged.
-    fileprivate var unpagedUpkeep: String?
+    fileprivate var unpagedMaintenanceFailure: String?
 
-    mutating func noteTidied(failure: String?) { (isKeptSmall, unpagedUpkeep) = (failure == nil, failure) }
+    mutating func noteTidied(failure: String?) { (isCompacted, unpagedMaintenanceFailure) = (failure == nil, failure) }
 
     /// A member that fails again within this time has not recovered: it crashes in a loop, or its link flaps.
     fileprivate static let relapse = Duration.seconds(10)
@@ -25,15 +25,15 @@ struct StoreWatch: Sendable {
 // One incident covers the store: members of etcd that do not work, and a store that fills up.
 extension Alerting {
     mutating func pageAboutStore() {
-        if let failure = store.unpagedUpkeep {
-            store.unpagedUpkeep = nil
+        if let failure = store.unpagedMaintenanceFailure {
+            store.unpagedMaintenanceFailure = nil
             raiseOnce(.storeFillingUp, about: .store, "the coordination store is filling up", details: [failure])
         }
         // Without a quorum nothing can be journalled, and every controller pages by itself.
         guard !monitoring.isStoreSilent(at: now) else { return }
         let members = monitoring.storeMembers(at: now)
         pageAbout(members.faults.filter { !isPagedWithItsController($0) })
-        guard store.faults.isEmpty, members.faults.isEmpty, store.isKeptSmall ?? hasLedForLong else { return }
+        guard store.faults.isEmpty, members.faults.isEmpty, store.isCompacted ?? hasLedForLong else { return }
         settle(.store, members.all.isEmpty ? "it has room again" : "every member of etcd works, and has room")
     }
 
@@ -44,7 +44,7 @@ extension Alerting {
             store.faults[summary]?.endedAt = end
             if now >= end + StoreWatch.relapse { store.faults[summary] = nil }
         }
-        var news: [StoreMembers.Fault] = []
+        var unpaged: [StoreMembers.Fault] = []
         for fault in faults {
             // An earlier leader may have paged.
             let isKnown = !hasLedForLong && cluster.hasReported(fault.fact, about: .store)
@@ -52,13 +52,18 @@ extension Alerting {
             standing.endedAt = nil
             if !standing.isPaged, now >= standing.since + QuorumWatch.patience {
                 standing.isPaged = true
-                news.append(fault)
+                unpaged.append(fault)
             }
             store.faults[fault.summary] = standing
         }
-        guard let first = news.first else { return }
-        let more = news.count == 1 ? "" : ", and \(news.count - 1) more"
-        raise(.store, first.summary + more, details: news.map(\.words) + consequences, facts: news.map(\.fact))
+        guard let first = unpaged.first else { return }
+        let more = unpaged.count == 1 ? "" : ", and \(unpaged.count - 1) more"
+        raise(
+            .store,
+            first.summary + more,
+            details: unpaged.map(\.displayText) + consequences,
+            facts: unpaged.map(\.fact)
+        )
     }
 
     private var consequences: [String] {
@@ -78,7 +83,7 @@ extension Alerting {
             || cluster.applications.keys.contains { cluster.openIncident(about: .region(region, $0)) != nil }
     }
 
-    var offlineControllers: [ControllerID] { snapshot.controllerSet.everyone.filter { !context.isThere($0) } }
+    var offlineControllers: [ControllerID] { snapshot.controllerSet.everyone.filter { !context.isOnline($0) } }
 
     /// By then a new leader has probed the members and run store maintenance.
     private var hasLedForLong: Bool { context.leadsSince.map { now.instant >= $0 + QuorumWatch.patience } ?? false }

@@ -27,7 +27,7 @@ struct ControllerContext: Sendable {
     private(set) var outcome = ControllerOutcome()
     /// The earliest time at which a review may have work because of the current event; `nil` if the event changes
     /// nothing.
-    private(set) var looksAgainAt: Instant?
+    private(set) var nextReviewAt: Instant?
 
     init(
         _ settings: ControllerSettings,
@@ -43,7 +43,7 @@ struct ControllerContext: Sendable {
 
     // MARK: Records and effects
 
-    mutating func beginEvent(at time: Moment) { (now, outcome, looksAgainAt) = (time, ControllerOutcome(), nil) }
+    mutating func beginEvent(at time: Moment) { (now, outcome, nextReviewAt) = (time, ControllerOutcome(), nil) }
 
     /// Records an event and applies it to the state at once. Effects that depend on it wait for the commit.
     mutating func record(_ event: JournalEvent) {
@@ -64,7 +64,7 @@ struct ControllerContext: Sendable {
 
     mutating func emit(_ effect: ControllerEffect) { outcome.afterCommit.append(effect) }
     mutating func emitNow(_ effect: ControllerEffect) { outcome.immediate.append(effect) }
-    mutating func lookAgain(at instant: Instant) { looksAgainAt = min(looksAgainAt ?? instant, instant) }
+    mutating func scheduleReview(at instant: Instant) { nextReviewAt = min(nextReviewAt ?? instant, instant) }
 
     // MARK: Updates from the store
 
@@ -101,13 +101,13 @@ struct ControllerContext: Sendable {
     var journalledSetVersion: ControllerSetVersion { cluster.controllerSet?.version ?? 0 }
 
     /// Whether a majority is online. Controllers that cannot reach the store may still grant.
-    var isMajorityThere: Bool { snapshot.controllerSet.isMajority(where: isThere) }
+    var isMajorityOnline: Bool { snapshot.controllerSet.isMajority(where: isOnline) }
 
-    func isThere(_ controller: ControllerID) -> Bool {
+    func isOnline(_ controller: ControllerID) -> Bool {
         controller == settings.id || snapshot.publications[controller] != nil
     }
 
-    func hasHeardEverybody(_ detection: Detection) -> Bool {
+    func hasWaitedForReports(_ detection: Detection) -> Bool {
         guard let since = leadsSince else { return false }
         return now.instant - since >= detection.silenceAfter + detection.confirm
     }
@@ -133,7 +133,7 @@ extension Layer {
     mutating func emit(_ effect: ControllerEffect) { context.emit(effect) }
     mutating func emitNow(_ effect: ControllerEffect) { context.emitNow(effect) }
     /// Forces a review on the next tick, although no deadline is due.
-    mutating func lookAgain() { context.lookAgain(at: now.instant) }
+    mutating func scheduleReview() { context.scheduleReview(at: now.instant) }
 
     /// An answer is sent after its records are committed.
     mutating func answer(

@@ -6,7 +6,7 @@ import Domain
 /// A lease holder times a hand-over grant from when it sent the report stored with it, which was before the grant was
 /// stored. So anyone who has read the grant from the store knows that it has expired `longestHold` later, on any clock.
 package struct LastGrantExpiry: Sendable {
-    private var seen: [ControllerID: (handOver: HandOver, deadAt: Instant)] = [:]
+    private var seen: [ControllerID: (handOver: HandOver, expiresAt: Instant)] = [:]
 
     package init() {}
 
@@ -26,8 +26,8 @@ package struct LastGrantExpiry: Sendable {
 
     /// The controllers whose hand-over grants have all expired, with those grants.
     package func expired(at now: Instant) -> [(controller: ControllerID, handOver: HandOver)] {
-        seen.filter { $1.deadAt <= now }.sorted { $0.key < $1.key }.map { ($0, $1.handOver) }
+        seen.filter { $1.expiresAt <= now }.sorted { $0.key < $1.key }.map { ($0, $1.handOver) }
     }
 
-    var dues: [Instant] { seen.values.map(\.deadAt) }
+    var dues: [Instant] { seen.values.map(\.expiresAt) }
 }

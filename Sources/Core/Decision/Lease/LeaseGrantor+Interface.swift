@@ -146,9 +146,9 @@ struct LedgerEntry: Hashable, Sendable {
     }
 
     /// When the most recent grant has expired on any clock, including the fence timeout.
-    var deadAt: Instant { max(grantedAt + terms.longestHold, left?.until ?? .boot) }
+    var expiresAt: Instant { max(grantedAt + terms.longestHold, left?.until ?? .boot) }
     /// All of the holder's grants have expired, and it no longer reports.
-    func isOver(at now: Instant) -> Bool { deadAt <= now && !isHeard(at: now) }
+    func isOver(at now: Instant) -> Bool { expiresAt <= now && !isHeard(at: now) }
     /// The holder has reported within the lifetime of a possibly valid grant, including the fence timeout. An expired
     /// hand-over grant delays nothing.
     func isHeard(at now: Instant) -> Bool {

@@ -42,7 +42,7 @@ package struct LeaseGrantor: Sendable {
     /// Until then, grants issued under an earlier controller set may be valid.
     private var earlierSetsGrantUntil: Instant
     /// Until then, lease holders that this process does not know may write under grants of its predecessor (rule 6).
-    private let strangersHoldUntil: Instant
+    private let unknownHoldersExpireAt: Instant
     /// Until then, hand-over grants of earlier processes may be valid.
     private var inheritedUntil = Instant.boot
     private let startedAt: Instant
@@ -66,8 +66,8 @@ package struct LeaseGrantor: Sendable {
         storedTerms = registration.longestTerms
         sequence = snapshot.sequences[registration.controller] ?? 0
         startedAt = now
-        strangersHoldUntil = now + registration.longestTerms.longestHold
-        earlierSetsGrantUntil = strangersHoldUntil
+        unknownHoldersExpireAt = now + registration.longestTerms.longestHold
+        earlierSetsGrantUntil = unknownHoldersExpireAt
         inherit(registration.handOver, at: now)
     }
 
@@ -87,16 +87,16 @@ package struct LeaseGrantor: Sendable {
     }
 
     /// The answer to a report, with a grant where one may be given.
-    package mutating func answer(to guardian: ReportingLeaseHolder, at now: Instant) -> (LeaseAnswer, [Effect]) {
-        let isNews = noteHeard(guardian, at: now)
+    package mutating func answer(to leaseHolder: ReportingLeaseHolder, at now: Instant) -> (LeaseAnswer, [Effect]) {
+        let mayExpireSooner = noteHeard(leaseHolder, at: now)
         prune(at: now)
         var answer = LeaseAnswer(
             application: application,
             assignment: snapshot.assignment,
             openProposal: snapshot.openProposal?.number
         )
-        if let terms = grantableTerms(for: guardian) {
-            enter(guardian, terms: terms, at: now)
+        if let terms = grantableTerms(for: leaseHolder) {
+            enter(leaseHolder, terms: terms, at: now)
             answer.grant = Grant(
                 epoch: snapshot.assignment.epoch,
                 terms: terms,
@@ -106,7 +106,7 @@ package struct LeaseGrantor: Sendable {
         }
         // While this controller agrees to a proposal, a review scans the whole ledger, so it is skipped if nothing
         // changed.
-        return (answer, isNews || !isAgreed || provableFrom <= now ? review(at: now) : [])
+        return (answer, mayExpireSooner || !isAgreed || provableFrom <= now ? review(at: now) : [])
     }
 
     /// Epochs above the given one that lease holders reported before they heard of the current epoch.
@@ -122,7 +122,7 @@ package struct LeaseGrantor: Sendable {
     /// One agent must not be able to stop an application forever, so an operator can declare it wrong by draining it.
     /// If the store really was rolled back, every holder that was active then reports the same, so draining one opens
     /// nothing.
-    package var guardiansAhead: [EpochClaim] {
+    package var leaseHoldersAhead: [EpochClaim] {
         laterEpochs.filter { !drained.contains($0.key) }
             .map { EpochClaim(agent: $0.key, epoch: $0.value) }
             .sorted { $0.agent < $1.agent }
@@ -132,7 +132,7 @@ package struct LeaseGrantor: Sendable {
     package mutating func adopt(_ set: ControllerSetDescription) {
         guard set.version > controllerSet.version else { return }
         controllerSet = set
-        earlierSetsGrantUntil = ledger.values.map(\.deadAt).reduce(strangersHoldUntil, max)
+        earlierSetsGrantUntil = ledger.values.map(\.expiresAt).reduce(unknownHoldersExpireAt, max)
     }
 
     /// Whether this controller grants under this set version or a later one, and all grants under earlier ones have
@@ -149,9 +149,9 @@ extension LeaseGrantor {
     ///
     /// Terms longer than the stored ones wait for the store; until then the stored ones are granted, because a gap
     /// would fence.
-    private func grantableTerms(for guardian: ReportingLeaseHolder) -> LeaseTerms? {
-        guard case .leases(let wanted, _) = guarding, guardian.hasSoundFence, mayGrant, handedOver == nil,
-            guardian.region == snapshot.assignment.region, isGrantable
+    private func grantableTerms(for leaseHolder: ReportingLeaseHolder) -> LeaseTerms? {
+        guard case .leases(let wanted, _) = guarding, leaseHolder.hasSoundFence, mayGrant, handedOver == nil,
+            leaseHolder.region == snapshot.assignment.region, isGrantable
         else { return nil }
         let terms = LeaseTerms(
             ttl: min(wanted.ttl, storedTerms.ttl),
@@ -162,7 +162,7 @@ extension LeaseGrantor {
 
     /// Whether the epoch is one that may be granted at all (rule 8).
     private var isGrantable: Bool {
-        snapshot.assignment.epoch > heldEpoch && (guardiansAhead.isEmpty || isPlanted(.laterEpochsAreIgnored))
+        snapshot.assignment.epoch > heldEpoch && (leaseHoldersAhead.isEmpty || isPlanted(.laterEpochsAreIgnored))
     }
 
     /// Whether there is no vote, and none is about to be cast.
@@ -178,31 +178,31 @@ extension LeaseGrantor {
     private var isAgreed: Bool { snapshot.openProposal != nil && snapshot.openProposal?.number == agreesTo }
 
     /// - Returns: whether the report may have shortened the validity of the holder's grants.
-    private mutating func noteHeard(_ guardian: ReportingLeaseHolder, at now: Instant) -> Bool {
-        let agent = guardian.process.agent
-        firstClaims[agent] = firstClaims[agent] ?? guardian.lease.highestEpoch
-        if guardian.lease.highestEpoch > snapshot.assignment.epoch {
-            laterEpochs[agent] = max(laterEpochs[agent] ?? 0, guardian.lease.highestEpoch)
+    private mutating func noteHeard(_ leaseHolder: ReportingLeaseHolder, at now: Instant) -> Bool {
+        let agent = leaseHolder.process.agent
+        firstClaims[agent] = firstClaims[agent] ?? leaseHolder.lease.highestEpoch
+        if leaseHolder.lease.highestEpoch > snapshot.assignment.epoch {
+            laterEpochs[agent] = max(laterEpochs[agent] ?? 0, leaseHolder.lease.highestEpoch)
         }
-        guard var entry = ledger[guardian.process] else { return false }
+        guard var entry = ledger[leaseHolder.process] else { return false }
         let (fencedSince, left) = (entry.fencedSince, entry.left)
         entry.heardAt = now
-        entry.fencedSince = max(entry.fencedSince, self.fencedSince(guardian))
-        entry.left = self.left(entry, after: guardian.lease, at: now)
-        ledger[guardian.process] = entry
+        entry.fencedSince = max(entry.fencedSince, self.fencedSince(leaseHolder))
+        entry.left = self.left(entry, after: leaseHolder.lease, at: now)
+        ledger[leaseHolder.process] = entry
         return entry.fencedSince != fencedSince || entry.left != left
     }
 
-    private func fencedSince(_ guardian: ReportingLeaseHolder) -> ReportNumber {
-        guard let since = guardian.lease.fencedSince else { return 0 }
-        return isPlanted(.confirmsByTheLatestReport) ? guardian.report : since
+    private func fencedSince(_ leaseHolder: ReportingLeaseHolder) -> ReportNumber {
+        guard let since = leaseHolder.lease.fencedSince else { return 0 }
+        return isPlanted(.confirmsByTheLatestReport) ? leaseHolder.report : since
     }
 
-    private mutating func enter(_ guardian: ReportingLeaseHolder, terms: LeaseTerms, at now: Instant) {
-        let old = ledger[guardian.process]
-        ledger[guardian.process] = LedgerEntry(
+    private mutating func enter(_ leaseHolder: ReportingLeaseHolder, terms: LeaseTerms, at now: Instant) {
+        let old = ledger[leaseHolder.process]
+        ledger[leaseHolder.process] = LedgerEntry(
             grantedAt: now,
-            report: max(guardian.report, old?.report ?? 0),
+            report: max(leaseHolder.report, old?.report ?? 0),
             terms: terms.union(old?.terms ?? terms),
             fencedSince: old?.fencedSince ?? 0,
             heardAt: now,
@@ -309,13 +309,13 @@ extension LeaseGrantor {
     private mutating func reviewVote(at now: Instant) -> [Effect] {
         switch vote {
         case .none: return castIfProven(at: now)
-        case .casting(let cast): return isAgreed ? order(.cast(cast)) : withdraw()
+        case .casting(let cast): return isAgreed ? sendToStore(.cast(cast)) : withdraw()
         case .standing: return isAgreed ? [] : withdraw()
         case .withdrawing: return withdraw()
         }
     }
 
-    private mutating func order(_ effect: Effect) -> [Effect] {
+    private mutating func sendToStore(_ effect: Effect) -> [Effect] {
         guard !awaitsStore else { return [] }
         awaitsStore = true
         return [effect]
@@ -324,7 +324,7 @@ extension LeaseGrantor {
     /// A vote whose outcome is not known stands until its withdrawal is stored.
     private mutating func withdraw() -> [Effect] {
         vote = .withdrawing
-        return order(.withdraw(epoch: snapshot.assignment.epoch))
+        return sendToStore(.withdraw(epoch: snapshot.assignment.epoch))
     }
 
     private mutating func castIfProven(at now: Instant) -> [Effect] {
@@ -345,15 +345,15 @@ extension LeaseGrantor {
             proposal: proposal.number
         )
         vote = .casting(cast)
-        return order(.cast(cast))
+        return sendToStore(.cast(cast))
     }
 
-    private var strangersMayWriteUntil: Instant {
-        isPlanted(.strangersAreNotWaitedFor) ? .boot : max(strangersHoldUntil, unknownLeftUntil)
+    private var unknownHoldersMayWriteUntil: Instant {
+        isPlanted(.strangersAreNotWaitedFor) ? .boot : max(unknownHoldersExpireAt, unknownLastGrantsExpireAt)
     }
 
     /// A restored store lacks the hand-over grants issued after its backup: any lease holder may have one.
-    private var unknownLeftUntil: Instant {
+    private var unknownLastGrantsExpireAt: Instant {
         guard snapshot.assignment.epoch <= heldEpoch, case .leases(_, let handOver)? = guarding else { return .boot }
         return startedAt + handOver.longestHold
     }
@@ -376,7 +376,9 @@ extension LeaseGrantor {
     }
 
     /// When all of these grants have expired, and also any that this process does not know of.
-    private func end(of grants: [LedgerEntry]) -> Instant { grants.map(\.deadAt).reduce(strangersMayWriteUntil, max) }
+    private func end(of grants: [LedgerEntry]) -> Instant {
+        grants.map(\.expiresAt).reduce(unknownHoldersMayWriteUntil, max)
+    }
 }
 
 // MARK: Graceful shutdown
@@ -403,7 +405,7 @@ extension LeaseGrantor {
                 left: LedgerEntry.Left(entry: entry, until: now + entry.terms.longestHold)
             )
         }
-        inheritedUntil = ledger.values.map(\.deadAt).max() ?? .boot
+        inheritedUntil = ledger.values.map(\.expiresAt).max() ?? .boot
         earlierSetsGrantUntil = max(earlierSetsGrantUntil, inheritedUntil)
     }
 
@@ -420,13 +422,13 @@ extension LeaseGrantor {
     }
 
     /// Whether the holder reports a grant of this controller other than the hand-over grant of an earlier process.
-    func holdsOwnGrant(_ guardian: AgentProcess, _ lease: LeaseReport) -> Bool {
+    func holdsOwnGrant(_ leaseHolder: AgentProcess, _ lease: LeaseReport) -> Bool {
         guard let held = lease.held[controller] else { return false }
-        return ledger[guardian]?.left.map { held > $0.entry.report } ?? true
+        return ledger[leaseHolder]?.left.map { held > $0.entry.report } ?? true
     }
 
     /// Hand-over grants of earlier processes that may still be valid.
-    package func leftAlive(at now: Instant) -> [HandOver.Entry] {
+    package func validInheritedGrants(at now: Instant) -> [HandOver.Entry] {
         ledger.values.compactMap(\.left).filter { $0.until > now }.map(\.entry)
     }
 
@@ -451,17 +453,17 @@ extension LeaseGrantor {
     /// - Returns: a hand-over grant for each of them that holds a grant of this process, plus the still valid ones of
     ///   earlier processes.
     package mutating func beginHandOver(to connected: Set<AgentProcess>, at now: Instant) -> [HandOver.Entry] {
-        var entries = Dictionary(leftAlive(at: now).map { ($0.guardian, $0) }, uniquingKeysWith: { $1 })
+        var entries = Dictionary(validInheritedGrants(at: now).map { ($0.guardian, $0) }, uniquingKeysWith: { $1 })
         var given: [HandOver.Entry] = []
         if case .leases(_, let terms)? = guarding, mayGrant, isGrantable {
-            for (guardian, entry) in ledger where entry.holdsGrant(at: now) && connected.contains(guardian) {
+            for (leaseHolder, entry) in ledger where entry.holdsGrant(at: now) && connected.contains(leaseHolder) {
                 // The holder may not have received any grant of this process. Then it still holds the previous one,
                 // which may be longer.
-                let before = entries[guardian]?.terms ?? terms
+                let before = entries[leaseHolder]?.terms ?? terms
                 given.append(
                     HandOver.Entry(
                         application: application,
-                        guardian: guardian,
+                        guardian: leaseHolder,
                         epoch: snapshot.assignment.epoch,
                         report: entry.report,
                         terms: terms.union(before)

@@ -36,7 +36,7 @@ package struct ControllerMachine: Sendable {
         route(event)
         layers.recordKeys()
         let outcome = layers.context.outcome
-        if let due = layers.context.looksAgainAt, let until = idle?.until { idle?.until = min(until, due) }
+        if let due = layers.context.nextReviewAt, let until = idle?.until { idle?.until = min(until, due) }
         if !outcome.records.isEmpty || idle.map({ $0.until <= now.instant }) == true { idle = nil }
         return outcome
     }
@@ -57,7 +57,7 @@ package struct ControllerMachine: Sendable {
         case .turnSeen(let application, let rota, let turn, let failure):
             monitoring(.rotaRead(application, rota, turn, failure: failure))
             alerting(.rotaRead(application, rota, turn, failure: failure))
-        case .ticked: look()
+        case .ticked: tick()
 
         case .followed(let records): monitoring(.followed(records))
         case .refolded(let cluster): monitoring(.refolded(cluster))
@@ -83,12 +83,12 @@ package struct ControllerMachine: Sendable {
             alerting(.acknowledgementsSeen(page, seen, failure: failure))
         case .acknowledgedByLink(let acknowledgement): alerting(.acknowledgedByLink(acknowledgement))
         case .storeTidied(let failure): alerting(.storeTidied(failure: failure))
-        case .certificateShown(let peer, let trouble): alerting(.certificateShown(peer, trouble))
+        case .certificateShown(let peer, let problem): alerting(.certificateShown(peer, problem))
 
         case .stepEnded(let key, let result): recovery(.stepEnded(key, result))
         case .stepInspected(let key, let inspection): recovery(.stepInspected(key, inspection))
-        case .dnsSeen(let task, let sight, let isAfterRepair):
-            recovery(.dnsSeen(task, sight, isAfterRepair: isAfterRepair))
+        case .dnsSeen(let task, let observation, let isAfterRepair):
+            recovery(.dnsSeen(task, observation, isAfterRepair: isAfterRepair))
         case .dnsAdopted(let request, let name, let adoption, let failure):
             recovery(.dnsAdopted(request, by: name, adoption, failure: failure))
 
@@ -101,18 +101,18 @@ package struct ControllerMachine: Sendable {
 
     /// Passes Monitoring's findings on to the layers above it.
     private mutating func monitoring(_ event: Monitoring.Event) {
-        for finding in layers.tell(monitoring: event) {
+        for finding in layers.dispatch(monitoring: event) {
             alerting(.found(finding))
             recovery(.found(finding))
         }
     }
 
-    private mutating func alerting(_ event: Alerting.Event) { layers.tell(alerting: event) }
-    private mutating func recovery(_ event: Recovery.Event) { layers.tell(recovery: event) }
+    private mutating func alerting(_ event: Alerting.Event) { layers.dispatch(alerting: event) }
+    private mutating func recovery(_ event: Recovery.Event) { layers.dispatch(recovery: event) }
 
     // MARK: Time
 
-    private mutating func look() {
+    private mutating func tick() {
         let now = layers.now.instant
         if let idle, now < idle.until { return monitoring(.idled(excusesSilence: idle.excusesSilence)) }
         review()
@@ -120,7 +120,7 @@ package struct ControllerMachine: Sendable {
         idle = nil
         guard outcome.records.isEmpty, outcome.immediate.isEmpty, outcome.afterCommit.isEmpty else { return }
         // Monitoring's deadlines are computed last, because they cover thousands of agents.
-        let due = min(layers.context.looksAgainAt ?? layers.latestDue, layers.recovery.nextDue, layers.alerting.nextDue)
+        let due = min(layers.context.nextReviewAt ?? layers.latestDue, layers.recovery.nextDue, layers.alerting.nextDue)
         guard due > now else { return }
         idle = Idle(
             until: min(due, layers.monitoring.nextDue),

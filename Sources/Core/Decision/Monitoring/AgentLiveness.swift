@@ -8,7 +8,7 @@ package struct AgentLiveness: Hashable, Sendable {
     package internal(set) var heardAt: Instant
     package internal(set) var hasReported = false
     /// Until then this controller heard only its own region: silence in that time proves nothing about this agent.
-    package internal(set) var deafUntil = Instant.boot
+    package internal(set) var blindUntil = Instant.boot
     /// The end of an announced absence.
     package internal(set) var awayUntil: Instant?
     package internal(set) var isDrained = false
@@ -17,14 +17,14 @@ package struct AgentLiveness: Hashable, Sendable {
     var observerSince: Instant? = Instant.boot
     var isObserver: Bool { observerSince != nil }
     /// All its results about other regions are fresh, as those of observers are.
-    var looksOutside = false
+    var probesOtherRegions = false
 
     /// Whether it is expected to report: enrolled, not drained, and heard within a day (safety contract, 3.3).
     func isExpected(at now: Instant) -> Bool { !isDrained && heardAt + Self.forgottenAfter > now }
 
     /// Whether it is silent, and neither an announced absence nor this controller's own isolation explains that.
     func isMissing(after silence: Duration, at now: Instant) -> Bool {
-        isUnheard(for: silence, at: now) && deafUntil + silence <= now
+        isUnheard(for: silence, at: now) && blindUntil + silence <= now
     }
 
     /// Whether it is silent, for any reason; not during an announced absence.
@@ -35,14 +35,14 @@ package struct AgentLiveness: Hashable, Sendable {
 
     /// When the first missed report was due: not before the end of an announced absence or of this controller's own
     /// isolation.
-    func missingSince(every period: Duration) -> Instant { max(max(heardAt, deafUntil) + period, awayUntil ?? .boot) }
+    func missingSince(every period: Duration) -> Instant { max(max(heardAt, blindUntil) + period, awayUntil ?? .boot) }
 
     /// Whether its last report is fresh enough to count. During an announced absence an agent is not missing, but its earlier reports
     /// prove nothing.
     func isHeard(within silence: Duration, at now: Instant) -> Bool { hasReported && heardAt + silence > now }
 
     /// Whether it counts as reporting until `end`.
-    func isWell(until end: Instant, silence: Duration) -> Bool {
+    func isKnownHealthy(until end: Instant, silence: Duration) -> Bool {
         heardAt + silence > end && awayUntil == nil
     }
 
@@ -52,7 +52,7 @@ package struct AgentLiveness: Hashable, Sendable {
         func note(_ due: Instant) { if due > now { next = min(next ?? due, due) } }
         for silence in silences {
             note(heardAt + silence)
-            note(deafUntil + silence)
+            note(blindUntil + silence)
         }
         note(heardAt + Self.forgottenAfter)
         if let awayUntil { note(awayUntil) }
@@ -64,19 +64,21 @@ package struct AgentLiveness: Hashable, Sendable {
 }
 
 extension AgentView {
-    package var heardAt: Instant { pulse.heardAt }
-    package var hasReported: Bool { pulse.hasReported }
-    package internal(set) var deafUntil: Instant {
-        get { pulse.deafUntil }
-        set { pulse.deafUntil = newValue }
+    package var heardAt: Instant { liveness.heardAt }
+    package var hasReported: Bool { liveness.hasReported }
+    package internal(set) var blindUntil: Instant {
+        get { liveness.blindUntil }
+        set { liveness.blindUntil = newValue }
     }
 
-    package func isExpected(at now: Instant) -> Bool { pulse.isExpected(at: now) }
+    package func isExpected(at now: Instant) -> Bool { liveness.isExpected(at: now) }
     package func isMissing(after silence: Duration, at now: Instant) -> Bool {
-        pulse.isMissing(after: silence, at: now)
+        liveness.isMissing(after: silence, at: now)
     }
-    func isUnheard(for silence: Duration, at now: Instant) -> Bool { pulse.isUnheard(for: silence, at: now) }
-    package func isHeard(within silence: Duration, at now: Instant) -> Bool { pulse.isHeard(within: silence, at: now) }
+    func isUnheard(for silence: Duration, at now: Instant) -> Bool { liveness.isUnheard(for: silence, at: now) }
+    package func isHeard(within silence: Duration, at now: Instant) -> Bool {
+        liveness.isHeard(within: silence, at: now)
+    }
 }
 
 /// The arrival times of one agent process's latest reports.

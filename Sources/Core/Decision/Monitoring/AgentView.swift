@@ -7,53 +7,53 @@ package struct AgentView: Hashable, Sendable {
     package let id: AgentID
     package let region: RegionID
     /// A stable hash of the ID that breaks ties when observers are chosen.
-    let lot: UInt64
-    package internal(set) var pulse: AgentLiveness
+    let tieBreaker: UInt64
+    package internal(set) var liveness: AgentLiveness
     package var isDrained: Bool {
-        get { pulse.isDrained }
+        get { liveness.isDrained }
         set {
-            if isDrained != newValue { significance += 1 }
-            pulse.isDrained = newValue
+            if isDrained != newValue { changeCount += 1 }
+            liveness.isDrained = newValue
         }
     }
     package var isConnected = false
     /// The journal has it enrolled in this region.
     var isEnrolled = false
-    var isNewcomer: Bool { isConnected && !isEnrolled }
+    var awaitsEnrolment: Bool { isConnected && !isEnrolled }
     /// Some of its checks are down, cannot be run or warn.
-    private(set) var isTroubled = false
+    private(set) var hasFault = false
     /// Incremented by every change that may affect any verdict, other than the passage of time.
-    private var significance: UInt64 = 0
+    private var changeCount: UInt64 = 0
     /// The same, for changes that affect only one application's verdicts.
-    private var significances: [ApplicationID: UInt64] = [:]
+    private var changeCounts: [ApplicationID: UInt64] = [:]
     /// After the start of this controller, healthy agents have connected by then.
     package internal(set) var returnsBy = Instant.boot
     /// The end of an announced absence.
     package var awayUntil: Instant? {
-        get { pulse.awayUntil }
+        get { liveness.awayUntil }
         set {
-            if awayUntil != newValue { significance += 1 }
-            pulse.awayUntil = newValue
+            if awayUntil != newValue { changeCount += 1 }
+            liveness.awayUntil = newValue
         }
     }
     /// When its hello arrived. It can receive requests from then on, even before its first report.
-    private var greetedAt = Instant.boot
-    @Shared private var told = Told()
+    private var helloAt = Instant.boot
+    @Shared private var reported = Reported()
 
-    package var report: AgentReport? { told.report }
-    package var hello: AgentHello? { told.hello }
+    package var report: AgentReport? { reported.report }
+    package var hello: AgentHello? { reported.hello }
     /// The databases of its region, as it reported them.
-    var replication: ReplicationView { told.replication }
+    var replication: ReplicationView { reported.replication }
     /// Since when checks could not be run.
-    var notRunSince: [SeenCheck: Instant] { told.notRunSince }
+    var notRunSince: [SeenCheck: Instant] { reported.notRunSince }
     /// Since when checks of its own region have been down.
-    var downSince: [SeenCheck: Instant] { told.downSince }
+    var downSince: [SeenCheck: Instant] { reported.downSince }
     /// Since when checks that pass have warned without a break.
-    var warnedSince: [SeenCheck: Instant] { told.warnedSince }
+    var warnedSince: [SeenCheck: Instant] { reported.warnedSince }
     /// Since when standbys have received nothing from their sources.
-    var stoppedSince: [SeenCheck: Instant] { told.stoppedSince }
+    var stoppedSince: [SeenCheck: Instant] { reported.stoppedSince }
 
-    private struct Told: Hashable {
+    private struct Reported: Hashable {
         var report: AgentReport?
         /// The positions of each application's and region's checks in the report.
         var indices: [CheckedPlace: [Int]] = [:]
@@ -92,8 +92,8 @@ package struct AgentView: Hashable, Sendable {
     package init(id: AgentID, region: RegionID, waitingSince now: Instant) {
         self.id = id
         self.region = region
-        lot = id.rawValue.fingerprint
-        pulse = AgentLiveness(heardAt: now)
+        tieBreaker = id.rawValue.fingerprint
+        liveness = AgentLiveness(heardAt: now)
     }
 
     /// By then it has run each of its checks once.
@@ -110,83 +110,86 @@ package struct AgentView: Hashable, Sendable {
         isFresh: (CheckReport) -> Bool
     ) -> Bool {
         var newer = whole
-        if told.planAssignments.values.contains(where: { $0 > whole.assignmentVersion }) {
-            newer.checks.removeAll { told.planAssignments[$0.application, default: 0] > whole.assignmentVersion }
+        if reported.planAssignments.values.contains(where: { $0 > whole.assignmentVersion }) {
+            newer.checks.removeAll { reported.planAssignments[$0.application, default: 0] > whole.assignmentVersion }
         }
-        let (home, isObserver) = (region, pulse.isObserver)
+        let (home, isObserver) = (region, liveness.isObserver)
         // A non-observer probes other regions rarely, so its results for them are always stale.
-        let news = newer.news(since: report) { (isObserver || $0.subject == home) && isFresh($0) }
+        let affected = newer.affected(since: report) { (isObserver || $0.subject == home) && isFresh($0) }
         let outside = newer.checks.filter { $0.subject != home }
-        pulse.looksOutside = !outside.isEmpty && outside.allSatisfy(isFresh)
-        let sentAfter = told.arrivals.moment(before: whole, as: controller)
-        told.arrivals.note(whole, at: now)
-        if whole.process != report?.process { told.processSince = now }
+        liveness.probesOtherRegions = !outside.isEmpty && outside.allSatisfy(isFresh)
+        let sentAfter = reported.arrivals.moment(before: whole, as: controller)
+        reported.arrivals.note(whole, at: now)
+        if whole.process != report?.process { reported.processSince = now }
         for check in newer.checks where check.subject == region {
-            told.replication.take(check, by: whole.process, heardAt: now, sentAfter: sentAfter)
+            reported.replication.take(check, by: whole.process, heardAt: now, sentAfter: sentAfter)
         }
-        if now - told.processSince >= Self.longestStart { told.replication.forget(toldBefore: whole.process) }
-        noteTroubledChecks(of: newer, at: now)
-        told.report = newer
-        pulse.heardAt = now
-        pulse.hasReported = true
+        if now - reported.processSince >= Self.longestStart {
+            reported.replication.forget(reportedBefore: whole.process)
+        }
+        noteFaultyChecks(of: newer, at: now)
+        reported.report = newer
+        liveness.heardAt = now
+        liveness.hasReported = true
         awayUntil = nil
-        guard news != [] else { return false }
-        note(news)
+        guard affected != [] else { return false }
+        note(affected)
         return true
     }
 
-    private mutating func note(_ news: Set<ApplicationID>?) {
+    private mutating func note(_ affected: Set<ApplicationID>?) {
         for check in report?.checks ?? [] where check.hasBeenUp || check.status == .up {
-            if news?.contains(check.application) ?? true { told.seenUp.insert(SeenCheck(check)) }
+            if affected?.contains(check.application) ?? true { reported.seenUp.insert(SeenCheck(check)) }
         }
-        if let news {
-            for application in news { significances[application, default: 0] += 1 }
+        if let affected {
+            for application in affected { changeCounts[application, default: 0] += 1 }
         } else {
-            significance += 1
+            changeCount += 1
             findChecks()
         }
     }
 
     /// Stays the same until a change to this agent may affect the application's verdicts.
-    func significance(for application: ApplicationID) -> UInt64 {
-        significances.isEmpty ? significance : significance + significances[application, default: 0]
+    func changeCount(for application: ApplicationID) -> UInt64 {
+        changeCounts.isEmpty ? changeCount : changeCount + changeCounts[application, default: 0]
     }
 
     private mutating func findChecks() {
-        told.indices = [:]
+        reported.indices = [:]
         for (index, check) in (report?.checks ?? []).enumerated() {
             let place = CheckedPlace(application: check.application, region: check.subject)
-            told.indices[place, default: []].append(index)
+            reported.indices[place, default: []].append(index)
         }
     }
 
-    private mutating func noteTroubledChecks(of report: AgentReport, at now: Instant) {
-        func moments(of troubled: (CheckReport) -> Bool, since older: [SeenCheck: Instant]) -> [SeenCheck: Instant] {
+    private mutating func noteFaultyChecks(of report: AgentReport, at now: Instant) {
+        func moments(of faulty: (CheckReport) -> Bool, since older: [SeenCheck: Instant]) -> [SeenCheck: Instant] {
             // A non-observer probes other regions rarely, and keeps reporting an old result for a long time.
-            let telling = report.checks.filter { pulse.isObserver || $0.subject == region }
-            let checks = telling.filter(troubled).map(SeenCheck.init)
+            let relevant = report.checks.filter { liveness.isObserver || $0.subject == region }
+            let checks = relevant.filter(faulty).map(SeenCheck.init)
             return Dictionary(checks.map { ($0, older[$0] ?? now) }, uniquingKeysWith: { first, _ in first })
         }
-        told.notRunSince = moments(of: { $0.latest.outcome == .notRun }, since: notRunSince)
-        told.warnedSince = moments(of: \.latest.isWarning, since: warnedSince)
-        told.downSince = moments(of: { $0.status == .down && $0.subject == region }, since: downSince)
-        told.stoppedSince = moments(of: { $0.latest.figure(.stopped) == 1 }, since: stoppedSince)
-        isTroubled = !(notRunSince.isEmpty && warnedSince.isEmpty && downSince.isEmpty && stoppedSince.isEmpty)
+        reported.notRunSince = moments(of: { $0.latest.outcome == .notRun }, since: notRunSince)
+        reported.warnedSince = moments(of: \.latest.isWarning, since: warnedSince)
+        reported.downSince = moments(of: { $0.status == .down && $0.subject == region }, since: downSince)
+        reported.stoppedSince = moments(of: { $0.latest.figure(.stopped) == 1 }, since: stoppedSince)
+        hasFault = !(notRunSince.isEmpty && warnedSince.isEmpty && downSince.isEmpty && stoppedSince.isEmpty)
     }
 
     func hasRunChecks(of application: ApplicationID) -> Bool {
-        told.planAssignments[application] != nil || report?.checks.contains { $0.application == application } == true
+        reported.planAssignments[application] != nil
+            || report?.checks.contains { $0.application == application } == true
     }
 
     /// Discards results from before a new plan, and ignores further ones until the agent has the plan's checks, which
     /// are in `assignment` and all later versions.
     package mutating func forgetChecks(of application: ApplicationID, before assignment: UInt64) {
-        guard told.planAssignments[application] != assignment else { return }
-        significances[application, default: 0] += 1
-        told.planAssignments[application] = assignment
-        told.seenUp = told.seenUp.filter { $0.application != application }
-        told.report?.checks.removeAll { $0.application == application }
-        told.replication.forgetStandbys(of: application)
+        guard reported.planAssignments[application] != assignment else { return }
+        changeCounts[application, default: 0] += 1
+        reported.planAssignments[application] = assignment
+        reported.seenUp = reported.seenUp.filter { $0.application != application }
+        reported.report?.checks.removeAll { $0.application == application }
+        reported.replication.forgetStandbys(of: application)
         findChecks()
     }
 
@@ -194,10 +197,10 @@ package struct AgentView: Hashable, Sendable {
     ///   so its hello can arrive late only once.
     @discardableResult
     mutating func take(_ hello: AgentHello, at now: Instant) -> Bool {
-        defer { (told.hello, greetedAt) = (hello, now) }
-        guard let known = told.hello?.process, hello.process < known else { return false }
-        defer { told.olderReturnedAt = now }
-        return told.olderReturnedAt.map { now - $0 < Self.longestTurn } ?? false
+        defer { (reported.hello, helloAt) = (hello, now) }
+        guard let known = reported.hello?.process, hello.process < known else { return false }
+        defer { reported.olderReturnedAt = now }
+        return reported.olderReturnedAt.map { now - $0 < Self.longestTurn } ?? false
     }
 
     /// Two hosts that disconnect each other reconnect within seconds.
@@ -206,7 +209,7 @@ package struct AgentView: Hashable, Sendable {
     /// If it cannot take requests now, how long to wait for it: as long as its silence proves nothing. After that it
     /// counts as gone, even though the connection of a host that lost power stays open longer.
     func awaitedUntil(_ patience: Duration, at now: Instant) -> Instant? {
-        let goneAt = max(heardAt, greetedAt, deafUntil) + patience
+        let goneAt = max(heardAt, helloAt, blindUntil) + patience
         return isConnected && hello != nil && goneAt > now ? nil : goneAt
     }
 
@@ -228,11 +231,11 @@ package struct AgentView: Hashable, Sendable {
     func reports(on application: ApplicationID, subject: RegionID) -> [CheckReport] {
         guard let report else { return [] }
         let place = CheckedPlace(application: application, region: subject)
-        return told.indices[place, default: []].map { report.checks[$0] }
+        return reported.indices[place, default: []].map { report.checks[$0] }
     }
 
     func hasSeenUp(_ check: CheckReport) -> Bool {
-        told.seenUp.contains(SeenCheck(check))
+        reported.seenUp.contains(SeenCheck(check))
     }
 
     /// When a check's current streak of failures began, on this controller's clock.
@@ -242,36 +245,38 @@ package struct AgentView: Hashable, Sendable {
 extension [AgentView] {
     /// The positions of a region's expected agents.
     func expected(in region: RegionID, at now: Instant) -> [Int] {
-        indices.filter { self[$0].pulse.isExpected(at: now) && self[$0].region == region }
+        indices.filter { self[$0].liveness.isExpected(at: now) && self[$0].region == region }
     }
 }
 
 extension AgentReport {
     /// The applications whose verdicts may be affected by the changes since the older report; `nil` for all. Figures
     /// and times are ignored: the start of a condition matters only in the review that first sees it.
-    fileprivate func news(since older: AgentReport?, _ isFresh: (CheckReport) -> Bool) -> Set<ApplicationID>? {
+    fileprivate func affected(since older: AgentReport?, _ isFresh: (CheckReport) -> Bool) -> Set<ApplicationID>? {
         guard let older, assignmentVersion == older.assignmentVersion, checks.count == older.checks.count,
             leases.count == older.leases.count, host.isStarved == older.host.isStarved
         else { return nil }
-        var news: Set<ApplicationID> = []
+        var affected: Set<ApplicationID> = []
         for (check, old) in zip(checks, older.checks) {
-            guard check.isAboutTheSame(as: old) else { return nil }
-            if !check.saysTheSame(as: old) || isFresh(check) != isFresh(old) { news.insert(check.application) }
+            guard check.isSameCheck(as: old) else { return nil }
+            if !check.hasSameResult(as: old) || isFresh(check) != isFresh(old) { affected.insert(check.application) }
         }
         for (lease, old) in zip(leases, older.leases) {
             guard lease.application == old.application else { return nil }
-            if lease.fencedSince != old.fencedSince || lease.pending != old.pending { news.insert(lease.application) }
+            if lease.fencedSince != old.fencedSince || lease.pending != old.pending {
+                affected.insert(lease.application)
+            }
         }
-        return news
+        return affected
     }
 }
 
 extension CheckReport {
-    fileprivate func isAboutTheSame(as older: CheckReport) -> Bool {
+    fileprivate func isSameCheck(as older: CheckReport) -> Bool {
         check == older.check && subject == older.subject && application == older.application
     }
 
-    fileprivate func saysTheSame(as older: CheckReport) -> Bool {
+    fileprivate func hasSameResult(as older: CheckReport) -> Bool {
         status == older.status && hasBeenUp == older.hasBeenUp && (badFor == nil) == (older.badFor == nil)
             && (status != .down || latest.summary == older.latest.summary) && latest.isWarning == older.latest.isWarning
             && latest.figure(.stopped) == older.latest.figure(.stopped)

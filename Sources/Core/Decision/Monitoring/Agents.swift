@@ -37,7 +37,9 @@ struct KnownAgents: Sendable {
     /// The first matching agent by name outside these regions.
     func first(outside regions: [RegionID], where fits: (AgentLiveness) -> Bool) -> AgentView? {
         let all = values
-        let firsts = places.filter { !regions.contains($0.key) }.compactMap { $0.value.first { fits(all[$0].pulse) } }
+        let firsts = places.filter { !regions.contains($0.key) }.compactMap {
+            $0.value.first { fits(all[$0].liveness) }
+        }
         return firsts.min().map { all[$0] }
     }
 
@@ -75,8 +77,9 @@ struct KnownAgents: Sendable {
     func dues(after silences: Set<Duration>, from now: Instant, until end: Instant) -> [Instant] {
         let (known, shortest, silences) = (values, silences.min() ?? .zero, Array(silences))
         return known.indices.compactMap { index in
-            let pulse = known[index].pulse
-            return pulse.isWell(until: end, silence: shortest) ? nil : pulse.nextChange(after: silences, from: now)
+            let liveness = known[index].liveness
+            return liveness.isKnownHealthy(until: end, silence: shortest)
+                ? nil : liveness.nextChange(after: silences, from: now)
         } + [observers.dueAt]
     }
 
@@ -90,15 +93,15 @@ struct KnownAgents: Sendable {
 
     mutating func chooseObservers(silentFor patience: Duration, at now: Instant) {
         for agent in observers.choose(among: values, silentFor: patience, at: now) {
-            views.change(agent) { $0.pulse.observerSince = $0.pulse.isObserver ? nil : now }
+            views.change(agent) { $0.liveness.observerSince = $0.liveness.isObserver ? nil : now }
         }
     }
 
     /// The agent probes other regions once in this many intervals.
-    func outsideTurns(of agent: AgentView) -> Int { agent.pulse.isObserver ? 1 : observers.turns(in: agent.region) }
+    func outsideTurns(of agent: AgentView) -> Int { agent.liveness.isObserver ? 1 : observers.turns(in: agent.region) }
 
     /// Attributes the silence of all agents to this controller's own isolation.
-    mutating func excuseSilence(at now: Instant) { views.changeAll { _, view in view.deafUntil = now } }
+    mutating func excuseSilence(at now: Instant) { views.changeAll { _, view in view.blindUntil = now } }
 
     @discardableResult
     fileprivate mutating func change<Result>(_ agent: AgentID, _ change: (inout AgentView) -> Result) -> Result? {
@@ -150,10 +153,10 @@ extension Monitoring {
     }
 
     /// Enrols in batches: thousands may connect at once, and other transactions must not queue behind one for each.
-    mutating func enrolNewcomers() {
+    mutating func enrolNewAgents() {
         // Other decisions get their transaction to themselves.
         guard context.outcome.records.isEmpty else { return }
-        for agent in agents.all(where: \.isNewcomer).prefix(Self.mostEnrolledAtOnce) {
+        for agent in agents.all(where: \.awaitsEnrolment).prefix(Self.mostEnrolledAtOnce) {
             record(.agent(.enrolled(agent: agent.id, region: agent.region)))
             agents.change(agent.id) { $0.isEnrolled = true }
         }
@@ -167,9 +170,9 @@ extension Monitoring {
         switch message {
         case .hello(let hello):
             _ = noteWrittenDatabases(of: agent)
-            var isDouble = false
-            agents.changeConnection(agent) { isDouble = $0.take(hello, at: context.now.instant) }
-            return (isDouble ? [.twoHosts(agent)] : []) + noteWrittenDatabases(of: agent) + [.agentGreeted(agent)]
+            var isDuplicate = false
+            agents.changeConnection(agent) { isDuplicate = $0.take(hello, at: context.now.instant) }
+            return (isDuplicate ? [.twoHosts(agent)] : []) + noteWrittenDatabases(of: agent) + [.agentGreeted(agent)]
         case .report(let report): return take(report, from: agent)
         case .hookOutput(let output): return [.hookPrinted(output)]
         case .hookStatus(let status): return [.hookAnswered(status, from: agent)]
@@ -186,15 +189,15 @@ extension Monitoring {
     private mutating func take(_ report: AgentReport, from agent: AgentID) -> [Finding] {
         let applications = cluster.applications
         let (silence, now) = (verdicts.shortestSilence, now)
-        let told = agents.change(agent) { view in
+        let result = agents.change(agent) { view in
             let (older, wasMissed) = (view.report, view.isMissed(after: silence, at: now.instant))
-            let isNews = view.take(report, as: context.settings.id, at: now.instant) { check in
+            let hasChanged = view.take(report, as: context.settings.id, at: now.instant) { check in
                 applications.index(of: check.application).map { applications.values[$0].plan.isFresh(check) } ?? false
             }
-            return (older: older, isNews: isNews || wasMissed || !report.claimsTheSame(as: older))
+            return (older: older, hasChanged: hasChanged || wasMissed || !report.hasSameLeaseState(as: older))
         }
-        guard let told, let view = agents[agent] else { return [] }
-        if told.isNews { lookAgain() }
+        guard let result, let view = agents[agent] else { return [] }
+        if result.hasChanged { scheduleReview() }
         let leases = Set(report.leases.map(\.application)).sorted().compactMap { answer(report, of: view, for: $0) }
         let ack = ReportAck(
             process: report.process,
@@ -204,12 +207,12 @@ extension Monitoring {
             outsideTurns: agents.outsideTurns(of: view)
         )
         emitNow(.send(.ack(ack), to: agent))
-        let isNews = told.older?.assignmentVersion != report.assignmentVersion
-        let isCut = isNews && view.mayHaveMoreChecks(than: report)
+        let hasChanged = result.older?.assignmentVersion != report.assignmentVersion
+        let isCut = hasChanged && view.mayHaveMoreChecks(than: report)
         let isOld = report.assignmentVersion != assignmentVersion
         if isCut || isOld && !mayGetChecksOfOthers(view, at: now.instant) { assignChecks(to: view) }
-        return (report.host.fencesFoundOpen.isEmpty ? [] : [.fencesFoundOpen(agent, before: told.older)])
-            + (told.older == nil ? [.firstReport(agent)] : [])
+        return (report.host.fencesFoundOpen.isEmpty ? [] : [.fencesFoundOpen(agent, before: result.older)])
+            + (result.older == nil ? [.firstReport(agent)] : [])
     }
 
     /// The leader knows plans whose commit is under way. If the commit fails, results of the new checks would count for the old plan.
@@ -243,7 +246,7 @@ extension Monitoring {
     func agents(of plan: Plan) -> [AgentView] { agents.all(in: plan.regions.map(\.id)) }
 
     /// Whether agents of the region are connected that are not enrolled yet.
-    func hasNewcomers(in region: RegionID) -> Bool { !agents.all(in: region, where: \.isNewcomer).isEmpty }
+    func hasUnenrolledAgents(in region: RegionID) -> Bool { !agents.all(in: region, where: \.awaitsEnrolment).isEmpty }
 
     /// An agent that has not reported yet, and whose results count from the current plans on.
     func newView(of agent: AgentID, in region: RegionID, waitingSince now: Instant) -> AgentView {
@@ -263,7 +266,7 @@ extension Monitoring {
 extension AgentReport {
     /// A lease holder that knows a later epoch may block grants; one without a spare grant, or whose fence has closed,
     /// may trigger a page.
-    fileprivate func claimsTheSame(as older: AgentReport?) -> Bool {
+    fileprivate func hasSameLeaseState(as older: AgentReport?) -> Bool {
         guard let older, leases.count == older.leases.count else { return false }
         return zip(leases, older.leases).allSatisfy {
             $0.highestEpoch == $1.highestEpoch && $0.margin == $1.margin && $0.closings?.count == $1.closings?.count

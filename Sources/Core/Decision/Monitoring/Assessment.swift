@@ -14,7 +14,7 @@ package struct Assessment: Hashable, Sendable {
     static let unseen = "has not seen it up since the plan was applied"
 
     /// Whether so many other regions have seen it only down since the plan was applied that it will not count as failed.
-    var needsAPerson: Bool {
+    var needsOperator: Bool {
         let unseeing = votes.count { $0.vote == .abstains && $0.reason.contains(Self.unseen) }
         guard unseeing > 0, verdict == .degraded || verdict == .unknown else { return false }
         return votes.count - unseeing < votes.count / 2 + 1
@@ -24,14 +24,14 @@ package struct Assessment: Hashable, Sendable {
     package var failingChecks: [CheckID]
     /// There is positive evidence of health: a majority of its agents reports and, if a failure is excused only by
     /// their closed fence, another region sees it up.
-    package var isVouchedFor: Bool
+    package var hasHealthEvidence: Bool
     /// The only fault is that its lease holders are fenced, as they briefly are after every proposal.
     package var isOnlyFenced: Bool
     /// It is unhealthy, or has not yet recovered by the thresholds of its checks.
-    package var isTroubled: Bool
+    package var hasFault: Bool
 
     /// The fault has cleared, though perhaps too recently for the verdict `healthy`.
-    package var hasHealed: Bool { isVouchedFor && (verdict == .healthy || isOnlyFenced) }
+    package var hasHealed: Bool { hasHealthEvidence && (verdict == .healthy || isOnlyFenced) }
 
     /// One line each: which agents, which checks and since when, as of the last evaluation.
     package func evidence(at now: Instant) -> [String] {

@@ -11,13 +11,13 @@ extension Monitoring {
     /// The agent's hooks, without those of another application's database that has the name of one that the plan moves.
     func hooks(of agent: AgentView, for plan: Plan) -> [HookName]? {
         guard let hello = agent.hello else { return nil }
-        let foreign = hello.databases.filter { isNamesake($0, on: agent, of: plan) }
+        let foreign = hello.databases.filter { isNameClash($0, on: agent, of: plan) }
             .flatMap { database in DatabaseAction.allCases.flatMap { $0.hooks(for: database.name) } }
         return foreign.isEmpty ? hello.hooks : hello.hooks.filter { !foreign.contains($0) }
     }
 
     /// Whether the database belongs to another application, and only shares its name with one that the plan moves.
-    private func isNamesake(_ database: DatabaseDescription, on agent: AgentView, of plan: Plan) -> Bool {
+    private func isNameClash(_ database: DatabaseDescription, on agent: AgentView, of plan: Plan) -> Bool {
         guard database.application != plan.application, plan.hasSteps(on: database.name) else { return false }
         if database.application != nil { return true }
         return !agent.guarded.contains(plan.application) && isNamed(database.name, byAnyOf: agent.guarded)

@@ -3,7 +3,7 @@ import Domain
 // Any controller may lead the next failover, so each regularly probes the services that it would need, and publishes
 // failures with its verdicts.
 extension Monitoring {
-    mutating func tryWhatFailoversNeed() {
+    mutating func probeDependencies() {
         for need in needs.takeDue(in: cluster, at: now.instant) {
             switch need {
             case .dns(let application, let id):
@@ -41,7 +41,7 @@ extension Monitoring {
                     ?? .works
             }
         needs.note(finding, of: need, at: now.instant)
-        if let end = turn?.until { needs.hasten(need, to: now.instant + max(end - now.wall, .zero)) }
+        if let end = turn?.until { needs.reschedule(need, to: now.instant + max(end - now.wall, .zero)) }
     }
 
     mutating func noteTried(_ channel: Channel, of application: ApplicationID, failure: String?) {
@@ -90,7 +90,7 @@ struct DependencyProbes: Sendable {
         case silent(String)
     }
 
-    private struct Trial {
+    private struct Probe {
         var due = Instant.boot
         var silentSince: Instant?
         var isDecided = false
@@ -99,77 +99,77 @@ struct DependencyProbes: Sendable {
         var neighbours: [DNSNeighbour] = []
     }
 
-    private var trials: SortedDictionary<Need, Trial> = [:]
+    private var probes: SortedDictionary<Need, Probe> = [:]
     /// The journal position of the last plan, at which all probes were restarted.
     private var plansPosition: JournalPosition?
 
     /// Often enough to find a lost key days before it matters. Failures are retried sooner, so that a fix shows quickly.
     private static let interval = Duration.seconds(300)
-    private static let intervalWhileWrong = Duration.seconds(30)
+    private static let intervalWhileFailing = Duration.seconds(30)
     /// A name server that was restarted is back by then.
     private static let patience = Duration.seconds(60)
 
     /// All failures found; `nil` until every dependency has been probed.
     var shortfalls: [Shortfall]? {
-        guard plansPosition != nil, trials.values.allSatisfy(\.isDecided) else { return nil }
-        return trials.values.compactMap(\.shortfall)
+        guard plansPosition != nil, probes.values.allSatisfy(\.isDecided) else { return nil }
+        return probes.values.compactMap(\.shortfall)
     }
 
-    var dues: [Instant] { trials.values.map(\.due) }
+    var dues: [Instant] { probes.values.map(\.due) }
 
     /// Returns the probes that are due: all at startup and after a new plan, then each on its own schedule.
     mutating func takeDue(in cluster: ClusterState, at now: Instant) -> [Need] {
         if plansPosition != cluster.plansPosition { begin(with: cluster) }
-        let due = zip(trials.keys, trials.values).filter { $0.1.due <= now }.map(\.0)
-        for need in due { trials.change(need) { $0.due = now + Self.interval } }
+        let due = zip(probes.keys, probes.values).filter { $0.1.due <= now }.map(\.0)
+        for need in due { probes.change(need) { $0.due = now + Self.interval } }
         return due
     }
 
     private mutating func begin(with cluster: ClusterState) {
         plansPosition = cluster.plansPosition
-        let before = trials
-        trials = [:]
+        let before = probes
+        probes = [:]
         for plan in cluster.applications.values.map(\.plan) {
             let needs =
                 plan.dns.map { Need.dns(plan.application, $0.id) }
                 + plan.communications.channels.map { Need.channel(plan.application, $0.id) }
                 + (plan.communications.onCall == nil ? [] : [.rota(plan.application)])
             for need in needs {
-                trials[need] = before[need] ?? Trial()
-                trials[need]?.due = .boot
+                probes[need] = before[need] ?? Probe()
+                probes[need]?.due = .boot
             }
         }
     }
 
     /// Brings a probe forward, because its result is known to change then.
-    mutating func hasten(_ need: Need, to instant: Instant) {
-        trials.change(need) { $0.due = min($0.due, instant) }
+    mutating func reschedule(_ need: Need, to instant: Instant) {
+        probes.change(need) { $0.due = min($0.due, instant) }
     }
 
     /// The other records last seen at a group's names.
     func neighbours(of group: DNSGroupID, _ application: ApplicationID) -> [DNSNeighbour] {
-        trials[.dns(application, group)]?.neighbours ?? []
+        probes[.dns(application, group)]?.neighbours ?? []
     }
 
     mutating func note(_ neighbours: [DNSNeighbour], of need: Need, at now: Instant) {
-        trials.change(need) { trial in
-            trial.neighbours = neighbours
-            if !neighbours.isEmpty { trial.due = min(trial.due, now + Self.intervalWhileWrong) }
+        probes.change(need) { probe in
+            probe.neighbours = neighbours
+            if !neighbours.isEmpty { probe.due = min(probe.due, now + Self.intervalWhileFailing) }
         }
     }
 
     mutating func note(_ finding: Finding, of need: Need, at now: Instant) {
-        trials.change(need) { trial in
+        probes.change(need) { probe in
             switch finding {
-            case .works: (trial.silentSince, trial.shortfall, trial.isDecided) = (nil, nil, true)
+            case .works: (probe.silentSince, probe.shortfall, probe.isDecided) = (nil, nil, true)
             case .fails(let reason):
-                (trial.silentSince, trial.shortfall, trial.isDecided) = (nil, Shortfall(need, reason), true)
+                (probe.silentSince, probe.shortfall, probe.isDecided) = (nil, Shortfall(need, reason), true)
             case .silent(let reason):
-                let since = trial.silentSince ?? now
-                trial.silentSince = since
-                if since + Self.patience <= now { (trial.shortfall, trial.isDecided) = (Shortfall(need, reason), true) }
+                let since = probe.silentSince ?? now
+                probe.silentSince = since
+                if since + Self.patience <= now { (probe.shortfall, probe.isDecided) = (Shortfall(need, reason), true) }
             }
-            if finding != .works { trial.due = now + Self.intervalWhileWrong }
+            if finding != .works { probe.due = now + Self.intervalWhileFailing }
         }
     }
 }
@@ -177,7 +177,7 @@ struct DependencyProbes: Sendable {
 extension Shortfall {
     /// Names the part, without the reason.
     var name: String { "\(application): \(part)" }
-    var words: String { "\(name): \(reason)" }
+    var displayText: String { "\(name): \(reason)" }
 
     fileprivate init(_ need: DependencyProbes.Need, _ reason: String) {
         switch need {

@@ -2,7 +2,7 @@ import Domain
 
 /// What this controller has granted and promised.
 struct Leases: Sendable {
-    fileprivate(set) var keepers: SortedDictionary<ApplicationID, LeaseGrantor> = [:]
+    fileprivate(set) var grantors: SortedDictionary<ApplicationID, LeaseGrantor> = [:]
     /// The state of the hand-over grants of this process and its predecessors.
     fileprivate(set) var handOver: HandOverState
     /// When it last reported to the store that its grants under the outgoing controller set have ended.
@@ -15,7 +15,7 @@ struct Leases: Sendable {
     fileprivate var expiry = LastGrantExpiry()
     fileprivate var forgetAgainAt = Instant.boot
 
-    var dues: [Instant] { keepers.values.compactMap(\.grantsEnd) + expiry.dues + [forgetAgainAt] }
+    var dues: [Instant] { grantors.values.compactMap(\.grantsEnd) + expiry.dues + [forgetAgainAt] }
 
     init(after left: HandOver) { handOver = left.entries.isEmpty ? .nothing : .inherited(left, askedAt: nil) }
 
@@ -28,7 +28,7 @@ struct Leases: Sendable {
 extension Monitoring {
     mutating func learn(_ snapshot: CoordinationSnapshot) {
         // A controller that comes back learns of the drains only now.
-        if !context.isMajorityThere { leases.drainedSince = [:] }
+        if !context.isMajorityOnline { leases.drainedSince = [:] }
         // The last answer may be out of date, or belong to another controller set.
         if isStoreSilent(at: now) || snapshot.controllerSet.version != self.snapshot.controllerSet.version {
             leases.grantsEnded = [:]
@@ -38,47 +38,47 @@ extension Monitoring {
         leases.noteDrains(in: cluster, at: now.instant)
         for application in snapshot.applications.keys.sorted() {
             guard let newer = snapshot.applications[application] else { continue }
-            addKeeperIfMissing(of: application, newer)
-            leases.keepers[application]?.adopt(snapshot.controllerSet)
-            inform(keeperOf: application, .boardChanged(newer))
+            addGrantorIfMissing(of: application, newer)
+            leases.grantors[application]?.adopt(snapshot.controllerSet)
+            inform(grantorOf: application, .boardChanged(newer))
         }
-        agreeOrNot()
+        updateAgreement()
         announceEndOfOldGrants()
     }
 
-    private mutating func addKeeperIfMissing(of application: ApplicationID, _ snapshot: ApplicationSnapshot) {
-        guard leases.keepers[application] == nil else { return }
-        leases.keepers[application] = LeaseGrantor(
+    private mutating func addGrantorIfMissing(of application: ApplicationID, _ snapshot: ApplicationSnapshot) {
+        guard leases.grantors[application] == nil else { return }
+        leases.grantors[application] = LeaseGrantor(
             application: application,
             registration: context.registration,
             snapshot: snapshot,
             at: context.startedAt
         )
-        inform(keeperOf: application, .drainsChanged(cluster.drained))
+        inform(grantorOf: application, .drainsChanged(cluster.drained))
         refreshHold(of: application)
         if let plan = cluster.applications[application]?.plan { refreshGuarding(by: plan) }
     }
 
     /// A new plan may change the lease terms, and invalidates the evidence gathered under the old one.
-    mutating func takeUp(_ plan: Plan) {
+    mutating func adoptPlan(_ plan: Plan) {
         refreshGuarding(by: plan)
         refreshHold(of: plan.application)
         guard let position = cluster.applications[plan.application]?.planPosition else { return }
         let assignment = cluster.assignmentVersion(at: position)
         agents.forgetChecks(of: plan, before: assignment)
-        verdicts.loseSight(of: plan.application, at: now.instant)
+        verdicts.invalidateEvidence(of: plan.application, at: now.instant)
     }
 
     /// No grantor grants anything up to the held epoch.
     private mutating func refreshHold(of application: ApplicationID) {
-        inform(keeperOf: application, .holdChanged(cluster.applications[application]?.heldEpoch ?? 0))
+        inform(grantorOf: application, .holdChanged(cluster.applications[application]?.heldEpoch ?? 0))
     }
 
     mutating func takeOverDrains() {
         agents.note(cluster.agents)
         leases.noteDrains(in: cluster, at: now.instant)
         let drained = cluster.drained
-        for application in leases.keepers.keys { inform(keeperOf: application, .drainsChanged(drained)) }
+        for application in leases.grantors.keys { inform(grantorOf: application, .drainsChanged(drained)) }
     }
 
     private mutating func refreshGuarding(by plan: Plan) {
@@ -87,11 +87,11 @@ extension Monitoring {
             case .lease: .leases(plan.detection.lease, handOver: plan.detection.handOver)
             case .none: .nothing
             }
-        inform(keeperOf: plan.application, .guardingChanged(guarding))
+        inform(grantorOf: plan.application, .guardingChanged(guarding))
     }
 
-    mutating func inform(keeperOf application: ApplicationID, _ event: LeaseGrantor.Event) {
-        let effects = leases.keepers.change(application) { $0.handle(event, at: context.now.instant) } ?? []
+    mutating func inform(grantorOf application: ApplicationID, _ event: LeaseGrantor.Event) {
+        let effects = leases.grantors.change(application) { $0.handle(event, at: context.now.instant) } ?? []
         carryOut(effects, of: application)
     }
 
@@ -104,14 +104,14 @@ extension Monitoring {
         guard let lease = report.leases.first(where: { $0.application == application }),
             let plan = cluster.applications[application]?.plan
         else { return nil }
-        let guardian = ReportingLeaseHolder(
+        let leaseHolder = ReportingLeaseHolder(
             process: AgentProcess(agent: agent.id, process: report.process),
             region: agent.region,
             report: report.number,
             lease: lease,
             hasSoundFence: agent.hasSoundFence(for: plan) && !agent.isDrained
         )
-        let answered = leases.keepers.change(application) { $0.answer(to: guardian, at: context.now.instant) }
+        let answered = leases.grantors.change(application) { $0.answer(to: leaseHolder, at: context.now.instant) }
         guard case (var answer, let effects)? = answered else { return nil }
         if !answer.assignment.isActivated, answer.assignment.region == agent.region,
             let state = cluster.applications[application]
@@ -120,7 +120,7 @@ extension Monitoring {
         }
         // Other controllers still assume that no such grant exists; the next review publishes the correction.
         if answer.grant != nil, verdicts.published?.withoutGrant?.contains(application) ?? false {
-            lookAgain()
+            scheduleReview()
         }
         carryOut(effects, of: application)
         return answer
@@ -131,7 +131,7 @@ extension Monitoring {
         for effect in effects {
             switch effect {
             case .cast, .withdraw, .raiseTerms: emitNow(.lease(application, effect))
-            case .wake(let instant): context.lookAgain(at: instant)
+            case .wake(let instant): context.scheduleReview(at: instant)
             }
         }
     }
@@ -169,10 +169,10 @@ extension Monitoring {
 
     /// Tells every grantor whether this controller agrees to end the epoch, on its own evidence or at an operator's
     /// request.
-    mutating func agreeOrNot() {
-        for application in leases.keepers.keys {
+    mutating func updateAgreement() {
+        for application in leases.grantors.keys {
             guard let proposal = snapshot.applications[application]?.openProposal else { continue }
-            inform(keeperOf: application, .agreed(proposal.number, agrees(to: proposal)))
+            inform(grantorOf: application, .agreed(proposal.number, agrees(to: proposal)))
         }
     }
 
@@ -209,10 +209,10 @@ extension Monitoring {
 extension Monitoring {
     /// From now on this process issues only its hand-over grants, and only once they are stored.
     mutating func beginToStop() {
-        var entries = leftOfOthers
+        var entries = inheritedGrantsWithoutGrantor
         let connected = Set(agents.values.compactMap(\.connectedProcess))
-        for application in leases.keepers.keys {
-            entries += leases.keepers[application]?.beginHandOver(to: connected, at: context.now.instant) ?? []
+        for application in leases.grantors.keys {
+            entries += leases.grantors[application]?.beginHandOver(to: connected, at: context.now.instant) ?? []
         }
         leases.handOver = .stopping
         if isPlanted(.handsOverBeforeItIsStored) { giveHandOver() }
@@ -220,22 +220,22 @@ extension Monitoring {
     }
 
     /// Hand-over grants of earlier processes for applications that have no grantor yet.
-    private var leftOfOthers: [HandOver.Entry] {
+    private var inheritedGrantsWithoutGrantor: [HandOver.Entry] {
         guard case .inherited(let left, _) = leases.handOver else { return [] }
-        return left.entries.filter { leases.keepers[$0.application] == nil }
+        return left.entries.filter { leases.grantors[$0.application] == nil }
     }
 
-    mutating func noteLeft(isStored: Bool) {
+    mutating func noteHandOverStored(isStored: Bool) {
         guard leases.handOver == .stopping else { return }
         guard isStored else { return leases.handOver = .given([], at: now.instant) }
         giveHandOver()
     }
 
     private mutating func giveHandOver() {
-        var guardians: Set<AgentID> = []
-        for application in leases.keepers.keys {
-            for (entry, answer) in leases.keepers[application]?.giveHandOver(at: context.now.instant) ?? [] {
-                guardians.insert(entry.guardian.agent)
+        var leaseHolders: Set<AgentID> = []
+        for application in leases.grantors.keys {
+            for (entry, answer) in leases.grantors[application]?.giveHandOver(at: context.now.instant) ?? [] {
+                leaseHolders.insert(entry.guardian.agent)
                 let ack = ReportAck(
                     process: entry.guardian.process,
                     number: entry.report,
@@ -246,15 +246,15 @@ extension Monitoring {
                 emitNow(.send(.ack(ack), to: entry.guardian.agent))
             }
         }
-        leases.handOver = .given(guardians, at: now.instant)
+        leases.handOver = .given(leaseHolders, at: now.instant)
     }
 
     /// Removes the hand-over grants from the store when all of them have expired; repeated until the store confirms it.
-    mutating func forgetWhatWasLeft() {
+    mutating func forgetInheritedGrants() {
         guard case .inherited(let left, let askedAt) = leases.handOver,
             askedAt.map({ now.instant >= $0 + Self.reaskPause }) ?? true,
-            leases.keepers.values.allSatisfy({ $0.leftAlive(at: now.instant).isEmpty }),
-            snapshot.applications.keys.allSatisfy({ leases.keepers[$0] != nil })
+            leases.grantors.values.allSatisfy({ $0.validInheritedGrants(at: now.instant).isEmpty }),
+            snapshot.applications.keys.allSatisfy({ leases.grantors[$0] != nil })
         else { return }
         leases.handOver = .inherited(left, askedAt: now.instant)
         emitNow(.forget(left, of: settings.id))
@@ -265,7 +265,7 @@ extension Monitoring {
         guard isLeader, now.instant >= leases.forgetAgainAt else { return }
         // An online controller waits for the time that it learned at startup, and proposals allow for that from the
         // snapshot.
-        for (controller, handOver) in leases.expiry.expired(at: now.instant) where !context.isThere(controller) {
+        for (controller, handOver) in leases.expiry.expired(at: now.instant) where !context.isOnline(controller) {
             leases.forgetAgainAt = now.instant + Self.reaskPause
             emitNow(.forget(handOver, of: controller))
         }
@@ -281,9 +281,9 @@ extension Monitoring {
     /// Whether this process may exit: each lease holder is disconnected, or has reported since it was sent its
     /// hand-over grant, which shows that its connection was alive.
     var isHandedOver: Bool {
-        guard case .given(let guardians, let at) = leases.handOver else { return false }
-        return guardians.allSatisfy { guardian in
-            guard let agent = agents[guardian], agent.isConnected else { return true }
+        guard case .given(let leaseHolders, let at) = leases.handOver else { return false }
+        return leaseHolders.allSatisfy { leaseHolder in
+            guard let agent = agents[leaseHolder], agent.isConnected else { return true }
             return agent.heardAt > at
         }
     }
@@ -302,10 +302,10 @@ extension Monitoring {
     func missingToBeReady(at now: Moment) -> [String] {
         guard snapshot.controllerSet.includes(settings.id) else { return [] }
         if isStoreSilent(at: now) { return ["the coordination store does not answer"] }
-        return absentGuardians(at: now.instant)
+        return absentLeaseHolders(at: now.instant)
             + holders.compactMap { agent, lease in
-                if let keeper = leases.keepers[lease.application], let process = agent.connectedProcess,
-                    keeper.holdsOwnGrant(process, lease)
+                if let grantor = leases.grantors[lease.application], let process = agent.connectedProcess,
+                    grantor.holdsOwnGrant(process, lease)
                 {
                     return nil
                 }
@@ -314,7 +314,7 @@ extension Monitoring {
     }
 
     /// Agents of an active region that have not connected yet; after a while they no longer count.
-    private func absentGuardians(at now: Instant) -> [String] {
+    private func absentLeaseHolders(at now: Instant) -> [String] {
         guard now < context.startedAt + Self.longestArrival else { return [] }
         let active = Set(cluster.applications.values.map(\.assignment.region))
         return agents.values.filter { active.contains($0.region) && !$0.isDrained && !$0.hasReported }
@@ -357,8 +357,8 @@ enum HandOverState: Hashable, Sendable {
 extension Monitoring {
     /// The applications for which no lease holder can write under a grant of this controller.
     func applicationsWithoutGrant(at now: Instant) -> [ApplicationID] {
-        leases.keepers.compactMap { application, keeper in
-            keeper.grantsEnd.map { $0 <= now } ?? false ? application : nil
+        leases.grantors.compactMap { application, grantor in
+            grantor.grantsEnd.map { $0 <= now } ?? false ? application : nil
         }
     }
 
@@ -367,7 +367,7 @@ extension Monitoring {
     fileprivate func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
         if isPlanted(.oldGrantsEndAtOnce) { return true }
         let start = context.startedAt + context.registration.longestTerms.longestHold
-        return start <= now && leases.keepers.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
+        return start <= now && leases.grantors.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
     }
 
     /// The time after which no write was possible, fences included; `nil` while writes may still be possible.

@@ -10,14 +10,14 @@ struct LocalView: Hashable, Sendable {
     var criticalSince: Instant?
     /// A majority of the expected agents is missing or has a critical check that went down and is not up again,
     /// regardless of its latest result.
-    var isTroubled: Bool
+    var hasFault: Bool
     /// A lease holder is fenced without a proposal, or all of them are silent so that their leases expire.
     var fencedSeen: Bool
     /// A majority of the expected agents is heard.
     var hasReported: Bool
     /// A majority of the expected agents reports no failure, not even behind a closed fence; or the rest are definitely
     /// missing, but too few to affect the verdict.
-    var isVouchedFor: Bool
+    var hasHealthEvidence: Bool
     var expected: Int
     var missing: [AgentID]
     var failingChecks: [CheckID]
@@ -28,30 +28,31 @@ struct LocalView: Hashable, Sendable {
         let silence = detection.silenceAfter
         // Indices rather than copies, since there may be thousands.
         let own = agents.expected(in: subject.region, at: now)
-        let missing = own.filter { agents[$0].pulse.isMissing(after: silence, at: now) }
-        let heard = own.filter { agents[$0].pulse.isHeard(within: silence, at: now) }
-        let troubled = heard.filter { agents[$0].isTroubled }.map { agents[$0] }
-        let down = troubled.compactMap { CriticalAgent(of: subject, $0) }
-        let missingSince = missing.map { agents[$0].pulse.missingSince(every: detection.reportEvery) }
+        let missing = own.filter { agents[$0].liveness.isMissing(after: silence, at: now) }
+        let heard = own.filter { agents[$0].liveness.isHeard(within: silence, at: now) }
+        let faulty = heard.filter { agents[$0].hasFault }.map { agents[$0] }
+        let down = faulty.compactMap { CriticalAgent(of: subject, $0) }
+        let missingSince = missing.map { agents[$0].liveness.missingSince(every: detection.reportEvery) }
         // A silent agent's first missed report counts as its first failure.
         let bad = (missingSince + down.map(\.since)).sorted()
         let majority = own.count / 2 + 1
         expected = own.count
         self.missing = missing.map { agents[$0].id }
-        returnsBy = own.filter { !agents[$0].pulse.hasReported }.map { agents[$0].returnsBy }.max() ?? .boot
+        returnsBy = own.filter { !agents[$0].liveness.hasReported }.map { agents[$0].returnsBy }.max() ?? .boot
         silentSince = missing.count == own.count ? missingSince.max() : nil
         criticalSince = !own.isEmpty && bad.count >= majority ? bad[majority - 1] : nil
-        isTroubled = !own.isEmpty && missing.count + troubled.count { $0.hasTrouble(in: subject) } >= majority
+        hasFault = !own.isEmpty && missing.count + faulty.count { $0.hasCriticalFault(in: subject) } >= majority
         fencedSeen =
             subject.isActive && !subject.hasOpenProposal
             && Self.isFencedSeen(subject.plan.application, own, heard, missing, agents)
         hasReported = heard.count >= majority
-        let good = heard.count - troubled.count { $0.isExcused(in: subject) }
-        isVouchedFor = good >= majority || good > 0 && missing.count < majority && good + missing.count == own.count
+        let good = heard.count - faulty.count { $0.isExcused(in: subject) }
+        hasHealthEvidence =
+            good >= majority || good > 0 && missing.count < majority && good + missing.count == own.count
         failingChecks = Set(down.flatMap(\.checks)).sorted()
-        let unheard = own.filter { agents[$0].pulse.isUnheard(for: silence, at: now) }
+        let unheard = own.filter { agents[$0].liveness.isUnheard(for: silence, at: now) }
             .map { LocalEvidence.notHeard(agents[$0].id, since: agents[$0].heardAt) }
-        let drained = agents.indices.count { agents[$0].pulse.isDrained && agents[$0].region == subject.region }
+        let drained = agents.indices.count { agents[$0].liveness.isDrained && agents[$0].region == subject.region }
         evidence =
             own.isEmpty
             ? [drained > 0 ? .allDrained(drained) : .noAgents]
@@ -71,8 +72,8 @@ struct LocalView: Hashable, Sendable {
         if leases.contains(where: \.isClosed) { return true }
         guard !heard.isEmpty, leases.isEmpty else { return false }
         let isMissing = Set(missing)
-        let guardians = own.filter { agents[$0].lease(of: application) != nil }
-        return !guardians.isEmpty && guardians.allSatisfy(isMissing.contains)
+        let leaseHolders = own.filter { agents[$0].lease(of: application) != nil }
+        return !leaseHolders.isEmpty && leaseHolders.allSatisfy(isMissing.contains)
     }
 }
 
@@ -103,11 +104,11 @@ extension AgentView {
         }
     }
 
-    fileprivate func hasTrouble(in subject: JudgedRegion) -> Bool { !criticalDown(in: subject).isEmpty }
+    fileprivate func hasCriticalFault(in subject: JudgedRegion) -> Bool { !criticalDown(in: subject).isEmpty }
 
     /// Its failures are excused by a closed fence or a move: they count neither for nor against the region.
     fileprivate func isExcused(in subject: JudgedRegion) -> Bool {
-        !hasTrouble(in: subject) && !allCriticalDown(in: subject).isEmpty
+        !hasCriticalFault(in: subject) && !allCriticalDown(in: subject).isEmpty
     }
 
     private func isBehindFence(in subject: JudgedRegion) -> Bool {

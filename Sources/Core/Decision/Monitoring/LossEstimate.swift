@@ -24,10 +24,10 @@ extension LossEstimate {
         let standbys = agents.filter { $0.region == target && $0.isExpected(at: now) }
         // The worst of each database.
         var shortfalls: [Shortfall] = []
-        let told = standbys.flatMap { $0.replication.gauges(of: application) }
-        let all = Set(gauges.map { ReplicationView.Gauge(application: application, check: $0) } + told)
+        let reported = standbys.flatMap { $0.replication.gauges(of: application) }
+        let all = Set(gauges.map { ReplicationView.Gauge(application: application, check: $0) } + reported)
         for gauge in all.sorted(by: { $0.check < $1.check }) {
-            let standbys = standbys.filter { $0.replication.tells(of: gauge) }
+            let standbys = standbys.filter { $0.replication.hasReportedStandby(of: gauge) }
             guard !standbys.isEmpty else { return nil }
             // The last report of a lost agent counts only if no other agent reports.
             let heard = standbys.filter { $0.isHeard(within: silence, at: now) }
@@ -105,8 +105,8 @@ private struct Shortfall {
             // the loss.
             guard lastWrite - newest.at <= newest.at - complete else { return }
             // Each agent that probes the source makes its own test writes, which are not customer data.
-            let looks = sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == source.timeline }
-            let tests = looks.reduce(0) { $0 + ($1.counts(after: received.position)?.testWrites ?? 0) }
+            let sourceSamples = sources.compactMap { $0.sources[gauge] }.filter { $0.timeline == source.timeline }
+            let tests = sourceSamples.reduce(0) { $0 + ($1.counts(after: received.position)?.testWrites ?? 0) }
             transactions = source.counts(after: received.position).map { max($0.all - tests, 0) }
         } else if let own = standby.lags[gauge] ?? standby.restorable[gauge] {
             origin = standby.lags[gauge] == nil ? .backup : nil

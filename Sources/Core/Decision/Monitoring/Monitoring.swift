@@ -83,17 +83,17 @@ struct Monitoring: Layer {
         case .followed(let records): follow(records)
         // While the journal was read, more records may have come, or this controller may have become leader.
         case .refolded(let newer): if !isLeader, newer.position > cluster.position { adopt(newer) }
-        case .planApplied(let plan): takeUp(plan)
+        case .planApplied(let plan): adoptPlan(plan)
         case .drainsChanged: takeOverDrains()
         case .agentConnected(let agent, let region): connect(agent, of: region)
         case .agentDisconnected(let agent): agents.disconnect(agent)
         case .agentSaid(let agent, let region, let message): return hear(message, from: agent, of: region)
-        case .leaseStoreAnswered(let application, let answer): inform(keeperOf: application, answer)
+        case .leaseStoreAnswered(let application, let answer): inform(grantorOf: application, answer)
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
         case .storeProbed(let probe): health.note(probe)
         case .stopOrdered: beginToStop()
-        case .left(let isStored): noteLeft(isStored: isStored)
+        case .left(let isStored): noteHandOverStored(isStored: isStored)
         case .forgotten: noteForgotten()
         case .dnsClockMeasured(let task, let reading): noteClock(reading, of: task)
         case .dnsNeighboursSeen(let task, let neighbours): return noteNeighbours(neighbours, of: task)
@@ -104,22 +104,22 @@ struct Monitoring: Layer {
         case .ticked(let acknowledgements): return review(publishing: acknowledgements)
         case .idled(let excusesSilence):
             if excusesSilence { agents.excuseSilence(at: now.instant) }
-            verdicts.noteNothingNew(at: now.instant)
+            verdicts.noteJudged(at: now.instant)
         case .decisionsBegan: completeSetChange()
         case .verdictIsDue(let pair): return recordVerdict(on: pair)
-        case .lookEnded: enrolNewcomers()
+        case .lookEnded: enrolNewAgents()
         }
         return []
     }
 
     private mutating func review(publishing acknowledgements: [LinkAcknowledgement]) -> [Finding] {
-        tryWhatFailoversNeed()
+        probeDependencies()
         noteProgressOfJournal()
         judge(publishing: acknowledgements)
-        for application in leases.keepers.keys { inform(keeperOf: application, .woken) }
-        agreeOrNot()
+        for application in leases.grantors.keys { inform(grantorOf: application, .woken) }
+        updateAgreement()
         announceEndOfOldGrants()
-        forgetWhatWasLeft()
+        forgetInheritedGrants()
         forgetExpiredLastGrants()
         return watchQuorum()
     }
@@ -128,9 +128,9 @@ struct Monitoring: Layer {
     var nextDue: Instant {
         let isChanging =
             snapshot.controllerSet.outgoing != nil || snapshot.applications.values.contains { $0.openProposal != nil }
-        guard !isChanging, quorumWatch.trouble == nil, leases.handOver == .nothing else { return now.instant }
-        let pulses = agents.dues(after: silences, from: now.instant, until: latestDue)
-        return first(of: pulses + verdictDues + quorumDues + healthDues + needs.dues + leases.dues)
+        guard !isChanging, quorumWatch.problem == nil, leases.handOver == .nothing else { return now.instant }
+        let livenessDues = agents.dues(after: silences, from: now.instant, until: latestDue)
+        return first(of: livenessDues + verdictDues + quorumDues + healthDues + needs.dues + leases.dues)
     }
 
     // MARK: The journal
@@ -153,7 +153,7 @@ struct Monitoring: Layer {
         assignments.forget()
         takeOverDrains()
         for application in cluster.applicationsByPriority {
-            if let plan = cluster.applications[application]?.plan { takeUp(plan) }
+            if let plan = cluster.applications[application]?.plan { adoptPlan(plan) }
         }
     }
 
@@ -162,7 +162,7 @@ struct Monitoring: Layer {
             // The missed records are in the journal; without them the state would differ from the leader's.
             guard record.position == cluster.position.next else { return emitNow(.refold) }
             context.follow(record)
-            if case .plan(.applied(_, let plan, _, _, _)) = record.event { takeUp(plan) }
+            if case .plan(.applied(_, let plan, _, _, _)) = record.event { adoptPlan(plan) }
         }
         takeOverDrains()
     }

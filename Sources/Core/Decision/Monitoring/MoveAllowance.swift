@@ -68,7 +68,7 @@ extension ExecutionState {
     }
 }
 
-extension Picture {
+extension EvidenceSummary {
     init(of state: ApplicationState, in cluster: ClusterState, agents: [AgentView], at now: Instant) {
         self.init(
             of: state.plan.application,

@@ -20,7 +20,7 @@ struct Observers: Sendable {
     mutating func admit(_ view: inout AgentView) {
         let count = counts[view.region, default: 0]
         counts[view.region] = count + 1
-        if count >= Self.most { view.pulse.observerSince = nil }
+        if count >= Self.most { view.liveness.observerSince = nil }
     }
 
     /// The factor by which non-observers slow their probes, so that together they probe about as often as the
@@ -33,14 +33,14 @@ struct Observers: Sendable {
         dueAt = Instant(sinceBoot: .seconds(now.sinceBoot.components.seconds + 1))
         counts = [:]
         var chosen: [RegionID: [Candidate]] = [:]
-        for index in agents.indices where agents[index].pulse.isExpected(at: now) {
+        for index in agents.indices where agents[index].liveness.isExpected(at: now) {
             counts[agents[index].region, default: 0] += 1
             chosen[agents[index].region, default: []].add(
-                Candidate(agents, index, isGone: { max($0.heardAt, $0.deafUntil) + patience <= now })
+                Candidate(agents, index, isGone: { max($0.heardAt, $0.blindUntil) + patience <= now })
             )
         }
         let observers = Set(chosen.values.joined().map(\.index))
-        return agents.indices.filter { agents[$0].pulse.isObserver != observers.contains($0) }.map { agents[$0].id }
+        return agents.indices.filter { agents[$0].liveness.isObserver != observers.contains($0) }.map { agents[$0].id }
     }
 }
 
@@ -49,20 +49,20 @@ private struct Candidate: Comparable {
     /// Live agents rank before absent ones, and those that already probe before those that would start, so that
     /// controllers converge on the same choice.
     private var rank: Int
-    private var lot: UInt64
+    private var tieBreaker: UInt64
     let index: Int
 
     /// An announced absence counts as gone too: the region needs observers meanwhile.
     init(_ agents: [AgentView], _ index: Int, isGone: (AgentLiveness) -> Bool) {
-        let pulse = agents[index].pulse
-        let flaws = [isGone(pulse), !pulse.hasReported, !pulse.looksOutside, !pulse.isObserver]
+        let liveness = agents[index].liveness
+        let flaws = [isGone(liveness), !liveness.hasReported, !liveness.probesOtherRegions, !liveness.isObserver]
         rank = flaws.reduce(0) { $0 * 2 + ($1 ? 1 : 0) }
-        lot = agents[index].lot
+        tieBreaker = agents[index].tieBreaker
         self.index = index
     }
 
     static func < (left: Candidate, right: Candidate) -> Bool {
-        (left.rank, left.lot, left.index) < (right.rank, right.lot, right.index)
+        (left.rank, left.tieBreaker, left.index) < (right.rank, right.tieBreaker, right.index)
     }
 }
 

@@ -35,7 +35,7 @@ extension Monitoring {
         ControllerHealth(
             storeMembers: health.probe?.members ?? [],
             unheard: unheardAgents,
-            awaitedGrants: leases.keepers.values.compactMap { $0.awaitedGrant(at: now.instant) },
+            awaitedGrants: leases.grantors.values.compactMap { $0.awaitedGrant(at: now.instant) },
             defects: [stalledJournal, fullDisk, wrongClock].compactMap(\.self)
         )
     }
@@ -60,9 +60,9 @@ extension Monitoring {
     private var unheardAgents: [UnheardAgents]? {
         let (silence, now) = (unheardAfter, now.instant)
         guard snapshot.controllerSet.everyone != [settings.id], now >= context.startedAt + silence else { return nil }
-        let unheard = agents.all { $0.pulse.isUnheard(for: silence, at: now) && !$0.isDrained }
+        let unheard = agents.all { $0.liveness.isUnheard(for: silence, at: now) && !$0.isDrained }
         return Dictionary(grouping: unheard, by: \.region).sorted { $0.key < $1.key }.map { region, unheard in
-            let expected = agents.all(in: region) { $0.pulse.isExpected(at: now) }.count
+            let expected = agents.all(in: region) { $0.liveness.isExpected(at: now) }.count
             return UnheardAgents(
                 region: region,
                 agents: unheard.prefix(UnheardAgents.mostListed).map(\.id),
@@ -107,5 +107,5 @@ extension Monitoring {
 }
 
 extension ControllerDefect {
-    var words: String { "\(part): \(reason)" }
+    var displayText: String { "\(part): \(reason)" }
 }

@@ -8,7 +8,7 @@ struct QuorumWatch: Sendable {
     /// Since when the snapshot has shown no leader; `nil` while it shows one.
     fileprivate(set) var leaderlessSince: Instant?
     /// The loss of quorum that was paged; `nil` while decisions are possible.
-    fileprivate(set) var trouble: UndecidedView?
+    fileprivate(set) var problem: UndecidedView?
 
     /// The store's error message, if it has failed since its last response.
     fileprivate var failure: String?
@@ -36,20 +36,20 @@ extension Monitoring {
 
     mutating func watchQuorum() -> [Finding] {
         quorumWatch.leaderlessSince = snapshot.leader == nil ? quorumWatch.leaderlessSince ?? now.instant : nil
-        if !watchesQuorum { quorumWatch.trouble = nil }
-        switch (quorumWatch.trouble, lastingTrouble) {
+        if !watchesQuorum { quorumWatch.problem = nil }
+        switch (quorumWatch.problem, persistentFault) {
         case (nil, let reason?) where watchesQuorum:
-            quorumWatch.trouble = UndecidedView(since: now.wall + (.zero - QuorumWatch.patience), reason: reason)
+            quorumWatch.problem = UndecidedView(since: now.wall + (.zero - QuorumWatch.patience), reason: reason)
             return [.quorumLost(reason)]
-        case (let trouble?, nil) where snapshot.leader != nil:
-            quorumWatch.trouble = nil
-            return [.quorumIsBack(after: trouble)]
+        case (let problem?, nil) where snapshot.leader != nil:
+            quorumWatch.problem = nil
+            return [.quorumIsBack(after: problem)]
         case (nil, _), (_?, _): return []
         }
     }
 
     /// Why nothing can be decided at the moment; `nil` while something can, or it is too early to say.
-    private var lastingTrouble: String? {
+    private var persistentFault: String? {
         if silence(at: now) >= QuorumWatch.patience { return whyStoreIsSilent(at: now) }
         guard let since = quorumWatch.leaderlessSince, now.instant - since >= QuorumWatch.patience else { return nil }
         return "no controller leads"
@@ -75,7 +75,7 @@ extension Monitoring {
 
     /// The reason why no decision is possible, for operators who ask: earlier than the page about it.
     func undecided(at now: Moment) -> UndecidedView? {
-        guard isStoreSilent(at: now) else { return quorumWatch.trouble }
+        guard isStoreSilent(at: now) else { return quorumWatch.problem }
         let answered = now.wall + (.zero - silence(at: now))
         return UndecidedView(
             since: answered,

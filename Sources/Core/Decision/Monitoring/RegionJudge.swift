@@ -20,11 +20,11 @@ package struct RegionJudge: Sendable {
     private var down: [RegionID: Run] = [:]
     private var notUp: [RegionID: Run] = [:]
     private var seenUp = Run()
-    private var trouble = Run()
+    private var problem = Run()
     private var well = Run()
     private var allowance = LingeringAllowance()
     /// The evidence of the last judgement.
-    private var picture: Picture?
+    private var evidenceSummary: EvidenceSummary?
 
     /// - Parameter standing: the verdict that the journal remembers, after a restart.
     package init(standing: Verdict? = nil) { self.standing = standing }
@@ -33,12 +33,12 @@ package struct RegionJudge: Sendable {
     package var proven: Verdict? { isOwn ? standing : nil }
 
     /// When the region itself showed the first symptom, or else when other regions saw it.
-    package var troubledSince: Instant? {
+    package var faultSince: Instant? {
         [silence.since, critical.since].compactMap { $0 }.min() ?? assessment?.since
     }
 
     /// Marks the evidence as lost. The verdict is still shown, and counts again once there is new evidence.
-    package mutating func loseSight() { isOwn = false }
+    package mutating func invalidateEvidence() { isOwn = false }
 
     /// The verdict that would replace the standing one if nothing changed, and when.
     package func suspected(by detection: Detection) -> (verdict: Verdict, at: Instant)? {
@@ -57,20 +57,20 @@ package struct RegionJudge: Sendable {
 
     /// Re-evaluates the evidence if it may have changed since the last call; otherwise only advances time.
     package mutating func judge(
-        _ picture: Picture,
+        _ evidenceSummary: EvidenceSummary,
         agents: [AgentView],
         at now: Instant,
         _ subject: @autoclosure () -> JudgedRegion
     ) {
-        if picture != self.picture || assessment == nil || allowance.endsAt.map({ $0 <= now }) == true {
-            self.picture = picture
+        if evidenceSummary != self.evidenceSummary || assessment == nil || allowance.endsAt.map({ $0 <= now }) == true {
+            self.evidenceSummary = evidenceSummary
             let subject = subject()
             // Failures that a move caused in the region that it left count as a standby's faults.
             if !subject.isActive { allowance = LingeringAllowance() }
-            allowance.follow(subject.isActive ? picture.allowance : .none, of: subject.plan, at: now)
+            allowance.follow(subject.isActive ? evidenceSummary.allowance : .none, of: subject.plan, at: now)
             assessment = assess(subject, agents: agents, at: now)
         }
-        conclude(by: picture.detection, at: now)
+        conclude(by: evidenceSummary.detection, at: now)
     }
 
     /// Re-evaluates the evidence.
@@ -85,7 +85,7 @@ package struct RegionJudge: Sendable {
     /// When the passage of time alone may change the verdict on the same evidence.
     func dues(by detection: Detection) -> [Instant] {
         [
-            suspected(by: detection)?.at, trouble.since.map { $0 + detection.recover },
+            suspected(by: detection)?.at, problem.since.map { $0 + detection.recover },
             assessment?.since.map { $0 + detection.confirm }, standingSince.map { $0 + detection.confirm },
             allowance.endsAt,
         ].compactMap { $0 }
@@ -94,8 +94,8 @@ package struct RegionJudge: Sendable {
     @discardableResult
     private mutating func conclude(by detection: Detection, at now: Instant) -> Bool {
         guard let newer = assessment else { return false }
-        well.observe(firstBad: newer.isWell ? now : nil, at: now)
-        trouble.observe(firstBad: newer.isTroubled ? now : nil, at: now)
+        well.observe(firstBad: newer.isKnownHealthy ? now : nil, at: now)
+        problem.observe(firstBad: newer.hasFault ? now : nil, at: now)
         if !isOwn, confirmsStanding(newer, by: detection, at: now) {
             isOwn = true
             standingSince = standingSince ?? now
@@ -110,7 +110,7 @@ package struct RegionJudge: Sendable {
         standingSince = now
         isOwn = true
         // The evidence may say something else now.
-        picture = nil
+        evidenceSummary = nil
         return true
     }
 
@@ -118,7 +118,7 @@ package struct RegionJudge: Sendable {
     /// it has not been up for the recovery period, operators are paged, and nothing is moved on such evidence (rule
     /// S2).
     private func verdictOnFlapping(_ newer: Assessment, by detection: Detection, at now: Instant) -> Verdict? {
-        guard standing == .healthy || standing == nil, let since = trouble.since, since + detection.recover <= now
+        guard standing == .healthy || standing == nil, let since = problem.since, since + detection.recover <= now
         else {
             return nil
         }
@@ -131,12 +131,12 @@ package struct RegionJudge: Sendable {
 
     private func confirmsStanding(_ newer: Assessment, by detection: Detection, at now: Instant) -> Bool {
         guard newer.verdict == standing else { return false }
-        return newer.isWell || newer.since.map { $0 + detection.confirm <= now } ?? false
+        return newer.isKnownHealthy || newer.since.map { $0 + detection.confirm <= now } ?? false
     }
 
     /// A region that was never judged before is healthy at once when its agents say so.
     private func isDue(_ newer: Assessment, by detection: Detection, at now: Instant) -> Bool {
-        if standing == nil, newer.isWell { return true }
+        if standing == nil, newer.isKnownHealthy { return true }
         return suspected(by: detection).map { $0.at <= now } ?? false
     }
 
@@ -164,10 +164,11 @@ package struct RegionJudge: Sendable {
             local: local.evidence,
             votes: vantage.map { Assessment.VantageRegion(region: $0.0, vote: $0.1.vote, reason: $0.1.reason) },
             failingChecks: local.failingChecks,
-            isVouchedFor: local.isVouchedFor || local.hasReported && isUpSomewhere && !subject.isLeftAsDegraded,
+            hasHealthEvidence: local.hasHealthEvidence
+                || local.hasReported && isUpSomewhere && !subject.isLeftAsDegraded,
             isOnlyFenced: row == .fencedDegraded,
-            isTroubled: row.verdict != .healthy || local.isTroubled
-                || vantage.count { $0.1.isTroubled } >= quorum && !vantage.isEmpty
+            hasFault: row.verdict != .healthy || local.hasFault
+                || vantage.count { $0.1.hasFault } >= quorum && !vantage.isEmpty
         )
     }
 
@@ -211,7 +212,7 @@ package struct RegionJudge: Sendable {
 
 extension Assessment {
     /// Healthy on positive evidence, not merely because nothing has been reported yet.
-    var isWell: Bool { verdict == .healthy && isVouchedFor }
+    var isKnownHealthy: Bool { verdict == .healthy && hasHealthEvidence }
 }
 
 /// The table of verdicts. That of the safety contract, 3.3, is printed from it.
@@ -288,26 +289,26 @@ struct Run: Hashable, Sendable {
 }
 
 /// A cheap summary of a judgement's inputs. While it is unchanged, only time can change the verdict.
-package struct Picture: Hashable, Sendable {
+package struct EvidenceSummary: Hashable, Sendable {
     private var planVersion: PlanVersion
     private var activeRegion: RegionID
     private var hasOpenProposal: Bool
     private(set) var allowance: MoveAllowance
     private(set) var detection: Detection
-    private var agents: [Glance]
+    private var agents: [AgentSummary]
 
     /// The changeable part of one agent's evidence.
-    private struct Glance: Hashable {
-        var significance: UInt64
+    private struct AgentSummary: Hashable {
+        var changeCount: UInt64
         var isExpected: Bool
         var isMissing: Bool
         var isHeard: Bool
         var isObserver: Bool
 
-        init(_ pulse: AgentLiveness, significance: UInt64, silence: Duration, at now: Instant) {
-            (self.significance, isObserver) = (significance, pulse.isObserver)
-            (isExpected, isHeard) = (pulse.isExpected(at: now), pulse.isHeard(within: silence, at: now))
-            isMissing = !isHeard && pulse.isMissing(after: silence, at: now)
+        init(_ liveness: AgentLiveness, changeCount: UInt64, silence: Duration, at now: Instant) {
+            (self.changeCount, isObserver) = (changeCount, liveness.isObserver)
+            (isExpected, isHeard) = (liveness.isExpected(at: now), liveness.isHeard(within: silence, at: now))
+            isMissing = !isHeard && liveness.isMissing(after: silence, at: now)
         }
     }
 
@@ -328,7 +329,12 @@ package struct Picture: Hashable, Sendable {
         self.detection = detection
         let silence = detection.silenceAfter
         self.agents = agents.indices.map {
-            Glance(agents[$0].pulse, significance: agents[$0].significance(for: application), silence: silence, at: now)
+            AgentSummary(
+                agents[$0].liveness,
+                changeCount: agents[$0].changeCount(for: application),
+                silence: silence,
+                at: now
+            )
         }
     }
 }

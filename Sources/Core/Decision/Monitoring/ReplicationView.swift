@@ -26,14 +26,14 @@ struct ReplicationView: Hashable, Sendable {
     private(set) var writers: [Gauge: WriterSettings] = [:]
 
     /// The agent process that reported each gauge last.
-    private var tellers: [Gauge: ProcessNumber] = [:]
+    private var reporters: [Gauge: ProcessNumber] = [:]
 
     /// Records one check of a report, with its arrival time and, if known, a lower bound on its send time.
     mutating func take(_ check: CheckReport, by process: ProcessNumber, heardAt: Instant, sentAfter: Instant?) {
         let gauge = Gauge(application: check.application, check: check.check)
         // A new process may be configured with another database. A probe that reached none proves nothing about either.
-        let hasLooked = check.latest.outcome != .failed || !check.latest.figures.isEmpty
-        let isNew = hasLooked && tellers.updateValue(process, forKey: gauge) != process
+        let hasSampled = check.latest.outcome != .failed || !check.latest.figures.isEmpty
+        let isNew = hasSampled && reporters.updateValue(process, forKey: gauge) != process
         if isNew { (lags[gauge], restorable[gauge], received[gauge]) = (nil, nil, nil) }
         let (latest, timeline) = (check.latest, check.latest.figure(.timeline).map { Int($0) })
         if let lag = LagSample(latest, .lag, takenAt: heardAt - check.age) { lags[gauge] = lag }
@@ -69,13 +69,13 @@ struct ReplicationView: Hashable, Sendable {
     }
 
     /// Whether it has ever reported a standby there.
-    func tells(of gauge: Gauge) -> Bool {
+    func hasReportedStandby(of gauge: Gauge) -> Bool {
         lags[gauge] != nil || received[gauge] != nil || restorable[gauge] != nil
     }
 
     /// Removes results that only an earlier process of the agent had. Sources are kept.
-    mutating func forget(toldBefore process: ProcessNumber) {
-        for (gauge, teller) in tellers where teller != process {
+    mutating func forget(reportedBefore process: ProcessNumber) {
+        for (gauge, reporter) in reporters where reporter != process {
             (lags[gauge], restorable[gauge], received[gauge], primaries[gauge]) = (nil, nil, nil, nil)
         }
     }
@@ -195,7 +195,7 @@ struct StoppedStandby {
 extension Monitoring {
     func stoppedStandbys(of state: ApplicationState, at now: Instant) -> [StoppedStandby] {
         let agents = agents(of: state.plan).filter {
-            $0.isTroubled && !$0.stoppedSince.isEmpty && $0.region != state.assignment.region && $0.isExpected(at: now)
+            $0.hasFault && !$0.stoppedSince.isEmpty && $0.region != state.assignment.region && $0.isExpected(at: now)
                 && $0.isHeard(within: state.plan.detection.silenceAfter, at: now)
         }
         return agents.flatMap { agent in

@@ -38,8 +38,8 @@ struct StoreMembers: Sendable {
     func quorumLeft(afterLosing region: RegionID) -> Int {
         let survivors = survivors(ofLosing: region)
         let connected = survivors.map { candidate in survivors.count { areConnected(candidate, $0) } }.max() ?? 0
-        let room = max(0, all.count - majority - all.count { $0.region == region })
-        return min(connected, survivors.count - min(room, survivors.count { $0.region == nil }))
+        let minorityLeft = max(0, all.count - majority - all.count { $0.region == region })
+        return min(connected, survivors.count - min(minorityLeft, survivors.count { $0.region == nil }))
     }
 
     // MARK: Faults
@@ -55,7 +55,7 @@ struct StoreMembers: Sendable {
         var stopsWrites = false
 
         var fact: IncidentFact { .storeFault(summary) }
-        var words: String { "\(summary)\(detail.map { " (\($0))" } ?? ""): \(fix)" }
+        var displayText: String { "\(summary)\(detail.map { " (\($0))" } ?? ""): \(fix)" }
     }
 
     var faults: [Fault] { all.compactMap(fault) + brokenLinks }

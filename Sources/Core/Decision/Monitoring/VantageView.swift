@@ -7,7 +7,7 @@ struct VantageView: Hashable, Sendable {
     /// For `down`: when the agent that completed the majority got its first bad result.
     var downSince: Instant?
     /// A majority of its agents finds that it went down and is not up again, regardless of their latest results.
-    var isTroubled = false
+    var hasFault = false
 
     init(of subject: JudgedRegion, from region: RegionID, agents: [AgentView], at now: Instant) {
         let expected = agents.expected(in: region, at: now)
@@ -16,17 +16,17 @@ struct VantageView: Hashable, Sendable {
             return
         }
         let silence = subject.plan.detection.silenceAfter
-        let heard = expected.filter { agents[$0].pulse.isHeard(within: silence, at: now) }
+        let heard = expected.filter { agents[$0].liveness.isHeard(within: silence, at: now) }
         // A few observers do not represent a region that is mostly silent.
         guard heard.count > expected.count / 2 else {
             self.init(.abstains, "agents not heard")
             return
         }
-        let isInTouch = subject.isHeardAcrossRegions(from: region, agents: agents, at: now)
-        let votes = heard.filter { agents[$0].pulse.isObserver }.map { index in
-            AgentVote(of: subject, by: agents[index], isInTouch: isInTouch)
+        let hasCrossRegionLink = subject.isHeardAcrossRegions(from: region, agents: agents, at: now)
+        let votes = heard.filter { agents[$0].liveness.isObserver }.map { index in
+            AgentVote(of: subject, by: agents[index], hasCrossRegionLink: hasCrossRegionLink)
         }
-        let observers = expected.count { agents[$0].pulse.isObserver }
+        let observers = expected.count { agents[$0].liveness.isObserver }
         let views = votes + Array(repeating: .unheard, count: observers - votes.count)
         let downSince = views.compactMap(\.downSince).sorted()
         let up = views.count { $0.isUp }
@@ -46,7 +46,7 @@ struct VantageView: Hashable, Sendable {
             let reasons = Set(views.compactMap(\.abstention)).sorted().joined(separator: ", ")
             self.init(.abstains, reasons.isEmpty ? "\(up) up, \(downSince.count) down: a tie" : reasons)
         }
-        isTroubled = views.count { $0.isTroubled } >= majority
+        hasFault = views.count { $0.hasFault } >= majority
     }
 
     private init(_ vote: VantageVote, _ reason: String, downSince: Instant? = nil) {
@@ -58,40 +58,40 @@ struct VantageView: Hashable, Sendable {
 
 /// How one agent sees another region.
 private struct AgentVote {
-    private enum Sight {
+    private enum Perception {
         case up
         case down(since: Instant)
         case abstains(String)
     }
 
-    private let sight: Sight
+    private let perception: Perception
     /// A check that the agent had seen up went down, and is not up again.
-    let isTroubled: Bool
+    let hasFault: Bool
 
-    var isUp: Bool { if case .up = sight { true } else { false } }
-    var downSince: Instant? { if case .down(let since) = sight { since } else { nil } }
-    var abstention: String? { if case .abstains(let reason) = sight { reason } else { nil } }
+    var isUp: Bool { if case .up = perception { true } else { false } }
+    var downSince: Instant? { if case .down(let since) = perception { since } else { nil } }
+    var abstention: String? { if case .abstains(let reason) = perception { reason } else { nil } }
 
-    static let unheard = AgentVote(sight: .abstains("agents not heard"), isTroubled: false)
+    static let unheard = AgentVote(perception: .abstains("agents not heard"), hasFault: false)
 
-    private init(sight: Sight, isTroubled: Bool) { (self.sight, self.isTroubled) = (sight, isTroubled) }
+    private init(perception: Perception, hasFault: Bool) { (self.perception, self.hasFault) = (perception, hasFault) }
 
     /// The vote of a reporting agent. `hasCrossRegionLink` says that reports from its region are known to cross
     /// regions.
-    init(of subject: JudgedRegion, by agent: AgentView, isInTouch: Bool) {
+    init(of subject: JudgedRegion, by agent: AgentView, hasCrossRegionLink: Bool) {
         let reports = agent.criticalVantageReports(of: subject)
         let down = reports.filter { $0.status == .down }
-        isTroubled = down.contains { agent.hasSeenUp($0) }
-        sight = Self.sight(of: subject, by: agent, reports, down, isInTouch: isInTouch)
+        hasFault = down.contains { agent.hasSeenUp($0) }
+        perception = Self.perception(of: subject, by: agent, reports, down, hasCrossRegionLink: hasCrossRegionLink)
     }
 
-    private static func sight(
+    private static func perception(
         of subject: JudgedRegion,
         by agent: AgentView,
         _ reports: [CheckReport],
         _ down: [CheckReport],
-        isInTouch: Bool
-    ) -> Sight {
+        hasCrossRegionLink: Bool
+    ) -> Perception {
         guard !reports.isEmpty else {
             return .abstains(subject.allowance == .none ? "runs no vantage check of it" : "a move is under way")
         }
@@ -99,11 +99,14 @@ private struct AgentVote {
         guard !bad.isEmpty else {
             return reports.allSatisfy { $0.status == .up } ? .up : .abstains("checks not decided")
         }
-        if let doubt = agent.selfDoubt(about: subject, isInTouch: isInTouch) { return .abstains(doubt) }
+        if let doubt = agent.selfFault(about: subject, hasCrossRegionLink: hasCrossRegionLink) {
+            return .abstains(doubt)
+        }
         let known = bad.filter { agent.hasSeenUp($0) || isPlanted(.neverSeenUpCounts) }
         let since = known.compactMap { agent.badSince($0) }.min()
         // Failures from before the agent became an observer do not count towards the confirmation time.
-        return since.map { .down(since: max($0, agent.pulse.observerSince ?? .boot)) } ?? .abstains(Assessment.unseen)
+        return since.map { .down(since: max($0, agent.liveness.observerSince ?? .boot)) }
+            ?? .abstains(Assessment.unseen)
     }
 }
 
@@ -117,14 +120,14 @@ extension AgentView {
     }
 
     /// Why this agent's failures may be its own fault; `nil` if there is no such reason.
-    fileprivate func selfDoubt(about subject: JudgedRegion, isInTouch: Bool) -> String? {
+    fileprivate func selfFault(about subject: JudgedRegion, hasCrossRegionLink: Bool) -> String? {
         if isStarved { return "agent gets too little CPU time" }
         let others =
             self.report?.checks.filter {
                 $0.application == subject.plan.application && $0.subject != subject.region && $0.subject != region
             } ?? []
         if others.isEmpty {
-            return isInTouch ? nil : "sees no other region"
+            return hasCrossRegionLink ? nil : "sees no other region"
         }
         return others.contains { $0.status == .up } ? nil : "sees no other region up"
     }
@@ -138,7 +141,7 @@ extension JudgedRegion {
         if !known.contains(controllerRegion) { return true }
         let silence = plan.detection.silenceAfter
         return agents.indices.contains {
-            agents[$0].pulse.isHeard(within: silence, at: now) && !known.contains(agents[$0].region)
+            agents[$0].liveness.isHeard(within: silence, at: now) && !known.contains(agents[$0].region)
         }
     }
 }

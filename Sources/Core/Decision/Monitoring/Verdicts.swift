@@ -16,12 +16,12 @@ struct Verdicts: Sendable {
     /// Since when the checks of each application's current plan are awaited.
     private(set) var plansSince: [ApplicationID: Instant] = [:]
 
-    mutating func noteNothingNew(at now: Instant) { judgedAt = now }
+    mutating func noteJudged(at now: Instant) { judgedAt = now }
 
     /// What was seen under another plan proves nothing.
-    mutating func loseSight(of application: ApplicationID, at now: Instant) {
+    mutating func invalidateEvidence(of application: ApplicationID, at now: Instant) {
         plansSince[application] = now
-        judges.changeAll { pair, judge in if pair.application == application { judge.loseSight() } }
+        judges.changeAll { pair, judge in if pair.application == application { judge.invalidateEvidence() } }
     }
 
     mutating func stopLeading() { splits = [:] }
@@ -51,14 +51,14 @@ extension Monitoring {
         verdicts.shortestSilence = shortestSilence
         excuseSilence()
         self.agents.chooseObservers(silentFor: observerPatience, at: now.instant)
-        verdicts.noteNothingNew(at: now.instant)
+        verdicts.noteJudged(at: now.instant)
         var known: [Witnesses: [AgentView]] = [:]
         for state in cluster.applications.values {
             let witnesses = Witnesses(regions: state.plan.regions.map(\.id), silence: state.plan.detection.silenceAfter)
             let agents = known[witnesses] ?? self.agents(witnesses)
             known[witnesses] = agents
-            let picture = Picture(of: state, in: cluster, agents: agents, at: now.instant)
-            for region in state.plan.regions { judge(region.id, for: state, by: agents, picture) }
+            let evidenceSummary = EvidenceSummary(of: state, in: cluster, agents: agents, at: now.instant)
+            for region in state.plan.regions { judge(region.id, for: state, by: agents, evidenceSummary) }
         }
         publish(acknowledgements)
         noteEndedGrants()
@@ -83,19 +83,19 @@ extension Monitoring {
     private mutating func excuseSilence() {
         guard excusesSilence(at: now.instant) else { return }
         agents.excuseSilence(at: now.instant)
-        verdicts.judges.changeAll { _, judge in judge.loseSight() }
+        verdicts.judges.changeAll { _, judge in judge.invalidateEvidence() }
     }
 
     private mutating func judge(
         _ region: RegionID,
         for state: ApplicationState,
         by agents: [AgentView],
-        _ picture: Picture
+        _ evidenceSummary: EvidenceSummary
     ) {
         let pair = JudgedPair(application: state.plan.application, region: region)
         let (home, now) = (settings.region, now)
         verdicts.judges[pair, default: RegionJudge(standing: state.verdicts[region])].judge(
-            picture,
+            evidenceSummary,
             agents: agents,
             at: now.instant,
             JudgedRegion(region, of: state, controllerRegion: home)
@@ -114,7 +114,7 @@ extension Monitoring {
         publication.health = healthToPublish
         publication.acknowledgements = acknowledgements.isEmpty ? nil : acknowledgements
         let isShown = snapshot.publications[settings.id] == publication
-        let isAwaited = now.instant - verdicts.publishedAt < Self.boardIsLateBy
+        let isAwaited = now.instant - verdicts.publishedAt < Self.maxSnapshotLag
         guard publication != verdicts.published || !isShown && !isAwaited else { return }
         publication.number += 1
         verdicts.published = publication
@@ -123,7 +123,7 @@ extension Monitoring {
     }
 
     /// Until then a snapshot may be older than what was published.
-    private static let boardIsLateBy = Duration.seconds(1)
+    private static let maxSnapshotLag = Duration.seconds(1)
 
     /// The leader writes the verdict of the cluster into the journal.
     mutating func recordVerdict(on pair: JudgedPair) -> [Finding] {
@@ -152,7 +152,7 @@ extension Monitoring {
         let before = cluster.applications[pair.application]?.verdicts[pair.region]
         let judge = verdicts.judges[pair]
         let evidence = reasons + (judge?.assessment?.evidence(at: verdicts.judgedAt) ?? [])
-        let since = verdict == .healthy ? nil : judge?.troubledSince.map { now.wall + (.zero - (now.instant - $0)) }
+        let since = verdict == .healthy ? nil : judge?.faultSince.map { now.wall + (.zero - (now.instant - $0)) }
         record(
             .failover(
                 .verdictTaken(
@@ -189,7 +189,7 @@ extension Monitoring {
 
     /// Whether its exposure is meaningful: a region's fault is reported separately, and standbys fall behind during
     /// one.
-    func isWell(_ state: ApplicationState) -> Bool {
+    func isKnownHealthy(_ state: ApplicationState) -> Bool {
         standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
             && !cluster.isBeingRecovered(state.plan.application)
     }
@@ -198,7 +198,7 @@ extension Monitoring {
     var silences: Set<Duration> {
         let detections = cluster.applications.values.map(\.plan.detection)
         return Set(
-            detections.flatMap { [$0.silenceAfter, $0.toleratedGuardianSilence] } + [
+            detections.flatMap { [$0.silenceAfter, $0.toleratedLeaseHolderSilence] } + [
                 Detection().silenceAfter, unheardAfter,
             ]
         )
@@ -209,7 +209,7 @@ extension Monitoring {
     /// When time alone may make a verdict take effect, or the publication count as lost.
     var verdictDues: [Instant] {
         var dues =
-            snapshot.publications[settings.id] == verdicts.published ? [] : [verdicts.publishedAt + Self.boardIsLateBy]
+            snapshot.publications[settings.id] == verdicts.published ? [] : [verdicts.publishedAt + Self.maxSnapshotLag]
         for (pair, judge) in verdicts.judges {
             guard let detection = cluster.applications[pair.application]?.plan.detection else { continue }
             dues += judge.dues(by: detection)
@@ -251,6 +251,6 @@ extension Trigger {
 
 extension Detection {
     /// By then the fence has closed, an agent that was restarted is back, and a region that has died is no longer healthy.
-    var toleratedGuardianSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
+    var toleratedLeaseHolderSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
     static let patience = Duration.seconds(15)
 }

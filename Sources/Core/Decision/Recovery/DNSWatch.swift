@@ -19,13 +19,13 @@ extension Recovery {
         state.openProposal == nil && !cluster.isBeingRecovered(state.plan.application)
     }
 
-    mutating func note(_ sight: DNSObservation, of task: DNSTask, isAfterRepair: Bool) {
+    mutating func note(_ observation: DNSObservation, of task: DNSTask, isAfterRepair: Bool) {
         guard isLeader, let state = cluster.applications[task.application], isQuiet(state),
             state.assignment.epoch == task.token.epoch, state.plan.dnsGroup(task.group.id) == task.group
         else { return }
         let subject = IncidentSubject.dns(task.group.id, task.application)
         let key = DNSWatch.Key(application: task.application, group: task.group.id)
-        switch sight {
+        switch observation {
         case .asWanted:
             dnsWatch.noteAsWanted(key)
             guard cluster.openIncident(about: subject) != nil else { return }
@@ -56,7 +56,7 @@ extension Recovery {
     }
 
     /// Whether the group's records were seen to point elsewhere, and have not been seen correct since.
-    func isAstray(_ group: DNSGroupID, of application: ApplicationID) -> Bool {
+    func hasDrifted(_ group: DNSGroupID, of application: ApplicationID) -> Bool {
         [.repairing, .unmanaged].contains { cluster.hasReported(.dns($0), about: .dns(group, application)) }
     }
 

@@ -12,7 +12,7 @@ extension Recovery {
         let intent = Intent(application: state.plan.application, cause: .switchover(order))
         let (target, denials) = judge(intent, state)
         guard let target, denials.isEmpty else {
-            lookAgain()
+            scheduleReview()
             return false
         }
         _ = begin(intent, moveTo: target)
@@ -48,10 +48,10 @@ extension Recovery {
     private mutating func reviewPreparation(_ open: Execution, of state: ApplicationState) {
         let header = open.state.header
         guard let cause = header.preparing, cause.drill != nil, !open.state.isAborting else { return }
-        lookAgain()
+        scheduleReview()
         let intent = Intent(application: header.application, cause: cause, target: header.target, preparation: open.id)
         let denials = judge(intent, state).denials.map(\.description)
-        guard !denials.isEmpty, context.hasHeardEverybody(state.plan.detection) else { return }
+        guard !denials.isEmpty, context.hasWaitedForReports(state.plan.detection) else { return }
         advance(open.id, .abortRequested(by: nil, reason: "denied: \(denials.joined(separator: "; "))"))
     }
 
@@ -71,7 +71,7 @@ extension Recovery {
             _ = begin(intent, moveTo: home)
             return
         }
-        lookAgain()
+        scheduleReview()
         // A fault makes the failback due at once, but not before the switchover has ended.
         let wantedSince = [due, cluster.presentMove(of: state)?.state.endedAt, state.lossSince].compactMap(\.self).max()
         guard now.wall >= (wantedSince ?? due) + Self.patience, !denials.contains(where: { $0.gate == .freeze }),
@@ -103,10 +103,10 @@ extension Recovery {
     /// - Parameters:
     ///   - before: the application's previous state.
     ///   - reason: what ended the drill.
-    mutating func tellOfEndedTrip(of before: ApplicationState, because reason: String) {
+    mutating func notifyOfEndedTrip(of before: ApplicationState, because reason: String) {
         let application = before.plan.application
         guard let drill = before.trip?.drill, cluster.applications[application]?.trip == nil else { return }
-        tellOfCutShort(drill, of: application, because: reason, to: alerting.channels(for: application))
+        notifyOfAbortedDrill(drill, of: application, because: reason, to: alerting.channels(for: application))
     }
 
     /// The application is back in its home region, which resolves the incident of earlier runs.
@@ -213,13 +213,13 @@ extension AskedQuestion {
 extension Recovery.PlannedDrill {
     /// Whether operators should be asked, or have been and have not answered.
     fileprivate func isToBeApproved(at now: Timestamp) -> Bool {
-        guard asksPeople, !isApproved(at: now), let opening = opening(at: now) else { return false }
+        guard requiresApproval, !isApproved(at: now), let opening = opening(at: now) else { return false }
         return opening.lowerBound <= now + Recovery.noticeOfDrills
     }
 
     /// When its window opens and closes, and when approval is requested.
     func calendarDues(at now: Timestamp, after last: Timestamp?) -> [Timestamp] {
-        guard drill.hasCalendar || asksPeople, let opening = opening(at: now, after: last) else { return [] }
+        guard drill.hasCalendar || requiresApproval, let opening = opening(at: now, after: last) else { return [] }
         return [
             opening.lowerBound, opening.lowerBound + (.zero - Recovery.noticeOfDrills),
             opening.upperBound + .milliseconds(1),

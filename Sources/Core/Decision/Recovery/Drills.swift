@@ -8,9 +8,9 @@ extension Recovery {
         for execution in cluster.openExecutions where execution.state.header.kind == .drill {
             let application = execution.state.header.application
             guard let state = cluster.applications[application],
-                let trouble = trouble(of: state, at: now)
+                let problem = problem(of: state, at: now)
             else { continue }
-            endDrill(of: application, because: trouble)
+            endDrill(of: application, because: problem)
         }
         reviewTrips()
         let planned = plannedDrills
@@ -107,12 +107,12 @@ extension Recovery {
             raise(subject, title, details: [execution.state.endingReason])
         case .aborted:
             let reason = execution.state.endingReason
-            tellOfCutShort(drill, of: application, because: reason, to: channelsTold(ofDrill: execution))
+            notifyOfAbortedDrill(drill, of: application, because: reason, to: notifiedChannels(ofDrill: execution))
         }
     }
 
     /// The channels that were asked for approval, or that its steps notified.
-    private func channelsTold(ofDrill execution: Execution) -> [Channel] {
+    private func notifiedChannels(ofDrill execution: Execution) -> [Channel] {
         let header = execution.state.header
         guard let plan = cluster.applications[header.application]?.plan else { return [] }
         let wasAsked = header.order == nil && header.drill.flatMap(plan.drill)?.approval == true
@@ -124,7 +124,7 @@ extension Recovery {
         return ((wasAsked ? alerting.channels(for: header.application) : []) + readers).unique
     }
 
-    mutating func tellOfCutShort(
+    mutating func notifyOfAbortedDrill(
         _ drill: DrillID,
         of application: ApplicationID,
         because reason: String,
@@ -174,7 +174,7 @@ extension Recovery {
         /// How long it takes at most; 0 where it moves nothing, because then it can end at any time.
         var length: Duration
         /// Whether operators are asked before it begins.
-        var asksPeople: Bool
+        var requiresApproval: Bool
 
         var dueAt: Timestamp { history.dueAt(drill) }
         /// One that waits for its window is not late.
@@ -193,7 +193,7 @@ extension Recovery {
         }
 
         func isDue(at now: Timestamp, after last: Timestamp?) -> Bool {
-            guard mayBeginAt(after: last) <= now, !asksPeople || isApproved(at: now) else { return false }
+            guard mayBeginAt(after: last) <= now, !requiresApproval || isApproved(at: now) else { return false }
             return opening(at: now, after: last).map { $0.lowerBound <= now } ?? false
         }
 
@@ -215,7 +215,7 @@ extension Recovery {
                         drill: drill,
                         history: history,
                         length: bound?.longest ?? .zero,
-                        asksPeople: drill.approval ?? (bound != nil)
+                        requiresApproval: drill.approval ?? (bound != nil)
                     )
                 }
             }
@@ -236,7 +236,7 @@ extension Recovery {
     // MARK: Preconditions
 
     /// The reason to end a running drill; `nil` while nothing is wrong.
-    func trouble(of state: ApplicationState, at now: Moment) -> String? {
+    func problem(of state: ApplicationState, at now: Moment) -> String? {
         if let hold = state.hold { return hold }
         if let freeze = cluster.freeze(of: state.plan.application, at: now.wall) {
             return "frozen by \(freeze.by): \(freeze.reason)"
@@ -248,13 +248,13 @@ extension Recovery {
 
     /// Everything that keeps a drill from beginning now; empty while all is well with the application.
     func denials(ofDrilling state: ApplicationState, at now: Moment) -> [String] {
-        if let trouble = trouble(of: state, at: now) { return [trouble] }
+        if let problem = problem(of: state, at: now) { return [problem] }
         let application = state.plan.application
         let trip = state.trip.map { "the drill \($0.drill) has not ended" }
         let move = state.openProposal.map { "a move to \($0.target) is proposed" }
         let execution = cluster.openExecution(of: application).map { "execution \($0.id) is open" }
         let doubts = state.plan.regions.filter { $0.role != .witness }.compactMap { doubt(about: $0.id, state) }
-        let incidents = cluster.incidents.values.filter { $0.keepsDrillsAway(from: application) }
+        let incidents = cluster.incidents.values.filter { $0.blocksDrills(from: application) }
             .sorted { $0.id < $1.id }.map { "incident \($0.id) is open: \($0.title)" }
         return [trip, move, execution].compactMap { $0 } + doubts + incidents
     }
@@ -315,14 +315,14 @@ extension DrillHistory.Run {
 }
 
 extension Incident {
-    fileprivate func keepsDrillsAway(from application: ApplicationID) -> Bool {
-        resolvedAt == nil && subject.endsPeace && (members.isEmpty || members.contains(application))
+    fileprivate func blocksDrills(from application: ApplicationID) -> Bool {
+        resolvedAt == nil && subject.blocksDrills && (members.isEmpty || members.contains(application))
     }
 }
 
 extension IncidentSubject {
     /// Whether operators have more important things to do than follow a drill, or its extra load could be too much.
-    fileprivate var endsPeace: Bool {
+    fileprivate var blocksDrills: Bool {
         switch self {
         case .region, .verdict, .dns, .execution, .leases, .guardians, .fence, .restored, .verdicts, .quorum,
             .certificates, .fenceClosings:

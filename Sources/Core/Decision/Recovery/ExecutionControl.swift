@@ -4,8 +4,8 @@ import Runbook
 
 // Operator commands on executions and questions.
 extension Recovery {
-    mutating func steer(_ command: OperatorCommand, for request: RequestNumber, by name: OperatorName) {
-        guard let (id, event) = command.executionOrder(by: name), var execution = cluster.executions[id] else {
+    mutating func control(_ command: OperatorCommand, for request: RequestNumber, by name: OperatorName) {
+        guard let (id, event) = command.executionEvent(by: name), var execution = cluster.executions[id] else {
             return answer(request, .usage, "there is no such execution")
         }
         let before = execution.state
@@ -39,7 +39,7 @@ extension Recovery {
                 "\(finishing); or go back: holdfast switchover \(header.application) --to \(header.source) --reason …"
         }
         if case .retry = command, header.preparing != nil {
-            return "; when all its steps have succeeded, the move begins\(state.fenceWords)"
+            return "; when all its steps have succeeded, the move begins\(state.fenceClause)"
         }
         switch command {
         case .retry, .skip: return "; watch it: holdfast executions follow \(header.id)"
@@ -77,7 +77,7 @@ extension Recovery {
 }
 
 extension OperatorCommand {
-    fileprivate func executionOrder(by name: OperatorName) -> (ExecutionID, Execution.Event)? {
+    fileprivate func executionEvent(by name: OperatorName) -> (ExecutionID, Execution.Event)? {
         if case .abort(let id, let reason) = self { return (id, .abortRequested(by: name, reason: reason)) }
         if case .retry(let id, let step, let reason) = self {
             return (id, .retryRequested(step, by: name, reason: reason))
@@ -99,14 +99,14 @@ extension Recovery {
         guard state.phase == .forward, let hook = state.hookThatFencesForSuccessor(step),
             let plan = cluster.applications[header.application]?.plan, plan.fencing == .lease
         else { return nil }
-        guard !monitoring.hasNewcomers(in: header.source) else {
+        guard !monitoring.hasUnenrolledAgents(in: header.source) else {
             return
                 "an agent in \(header.source) has just connected, and may guard the old server: try again in a moment"
         }
-        let guardians = cluster.agents.filter { agent, enrolled in
+        let leaseHolders = cluster.agents.filter { agent, enrolled in
             enrolled.region == header.source && monitoring.agents[agent]?.hello.map { $0.hooks.contains(hook) } ?? true
         }
-        let undrained = guardians.filter { !$0.value.isDrained }.keys.sorted().map {
+        let undrained = leaseHolders.filter { !$0.value.isDrained }.keys.sorted().map {
             "holdfast agents drain \($0) --reason …"
         }
         guard undrained.isEmpty else {
@@ -115,12 +115,12 @@ extension Recovery {
                 \(undrained.joined(separator: ", ")) first, so that it gets no lease until the server has rejoined
                 """
         }
-        guard context.isMajorityThere else {
+        guard context.isMajorityOnline else {
             return "too few controllers are connected: the others may not know that its agent is drained"
         }
         // The others hear of the drain when it is committed.
         let rest =
-            guardians.keys.compactMap { monitoring.leases.drainedSince[$0] }
+            leaseHolders.keys.compactMap { monitoring.leases.drainedSince[$0] }
             .map { now.instant.duration(to: $0 + QuorumWatch.doubt + longestHold(of: plan)) }.max() ?? .zero
         return rest > .zero
             ? "the last lease of its drained agent may last for \(rest.text) more: skip the step after that" : nil
@@ -137,8 +137,10 @@ extension Recovery {
 
     /// A lease needs a majority, and a controller that shut down gracefully may have left the holder a longer grant.
     fileprivate func longestHold(of plan: Plan) -> Duration {
-        let isLeftNothing = snapshot.controllerSet.isMajority { context.isThere($0) && snapshot.handOvers[$0] == nil }
-        return isLeftNothing
+        let hasNoLastGrants = snapshot.controllerSet.isMajority {
+            context.isOnline($0) && snapshot.handOvers[$0] == nil
+        }
+        return hasNoLastGrants
             ? plan.longestHold : max(plan.longestHold, snapshot.longestWaitForHandOver(of: plan.application))
     }
 }

@@ -84,8 +84,8 @@ extension Recovery {
 
     private mutating func carryOut(_ effect: Execution.Effect, of execution: Execution) {
         switch effect {
-        case .perform(let order): perform(order)
-        case .inspect(let order): inspect(order)
+        case .perform(let request): perform(request)
+        case .inspect(let request): inspect(request)
         case .stop(let key): stop(key)
         case .ask(let question): page(about: execution, question.text, details: ["holdfast approve \(question.id)"])
         case .withdraw: break
@@ -97,12 +97,12 @@ extension Recovery {
     private mutating func note(_ alert: Execution.Alert, about execution: Execution) {
         if alert.needsPerson {
             let (id, step) = (execution.id, alert.step)
-            let orders = (alert.mayTryAgain ? ["retry \(id) \(step)"] : []) + ["skip \(id) \(step)", "abort \(id)"]
+            let commands = (alert.mayTryAgain ? ["retry \(id) \(step)"] : []) + ["skip \(id) \(step)", "abort \(id)"]
             page(
                 about: execution,
                 "\(id): \(step) needs a person",
                 details: [alert.text] + placeDuringPreparation(execution.state.header)
-                    + orders.map { "holdfast executions \($0) --reason …" }
+                    + commands.map { "holdfast executions \($0) --reason …" }
             )
         } else if let incident = execution.state.header.incident {
             record(.incident(.noted(incident, ["\(execution.id): \(alert.step): \(alert.text)"])))
@@ -176,19 +176,19 @@ extension Recovery {
 
     // MARK: Kinds of steps
 
-    private mutating func perform(_ order: StepRequest) {
-        switch order.action.uses.kind {
-        case .agent: performHook(order)
-        case .activate: activate(order)
-        case .controller, .approval, nil: emit(.perform(order))
+    private mutating func perform(_ request: StepRequest) {
+        switch request.action.uses.kind {
+        case .agent: performHook(request)
+        case .activate: activate(request)
+        case .controller, .approval, nil: emit(.perform(request))
         }
     }
 
-    private mutating func inspect(_ order: StepRequest) {
-        switch order.action.uses.kind {
-        case .agent: inspectHook(order)
-        case .activate: inspectActivation(order)
-        case .controller, .approval, nil: emit(.inspect(order))
+    private mutating func inspect(_ request: StepRequest) {
+        switch request.action.uses.kind {
+        case .agent: inspectHook(request)
+        case .activate: inspectActivation(request)
+        case .controller, .approval, nil: emit(.inspect(request))
         }
     }
 
@@ -200,23 +200,23 @@ extension Recovery {
         }
     }
 
-    private mutating func activate(_ order: StepRequest) {
-        let assignment = cluster.applications[order.application]?.assignment
-        guard assignment?.epoch == order.epoch else {
-            let reason = "epoch \(order.epoch) is over; \(assignment?.epoch ?? 0) is committed"
-            return advance(order.key.execution, .ended(order.key, .refused(reason: reason)))
+    private mutating func activate(_ request: StepRequest) {
+        let assignment = cluster.applications[request.application]?.assignment
+        guard assignment?.epoch == request.epoch else {
+            let reason = "epoch \(request.epoch) is over; \(assignment?.epoch ?? 0) is committed"
+            return advance(request.key.execution, .ended(request.key, .refused(reason: reason)))
         }
         if assignment?.isActivated == false {
-            record(.failover(.epochActivated(application: order.application, epoch: order.epoch)))
+            record(.failover(.epochActivated(application: request.application, epoch: request.epoch)))
         }
-        let summary = "\(order.target) is active under epoch \(order.epoch); /active answers 200 there in a moment"
-        advance(order.key.execution, .ended(order.key, .succeeded(outputs: [:], summary: summary)))
+        let summary = "\(request.target) is active under epoch \(request.epoch); /active answers 200 there in a moment"
+        advance(request.key.execution, .ended(request.key, .succeeded(outputs: [:], summary: summary)))
     }
 
-    private mutating func inspectActivation(_ order: StepRequest) {
-        let isDone = cluster.applications[order.application]?.assignment.activatedEpoch == order.epoch
+    private mutating func inspectActivation(_ request: StepRequest) {
+        let isDone = cluster.applications[request.application]?.assignment.activatedEpoch == request.epoch
         let inspection: Execution.Inspection = isDone ? .done(outputs: [:], summary: "activated") : .notDone
-        advance(order.key.execution, .inspected(order.key, inspection))
+        advance(request.key.execution, .inspected(request.key, inspection))
     }
 }
 

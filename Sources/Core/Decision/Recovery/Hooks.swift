@@ -3,29 +3,29 @@ import Runbook
 
 // Hook steps: choosing an agent, and finding out the outcome of a request.
 extension Recovery {
-    mutating func performHook(_ order: StepRequest) {
-        guard let hook = hookOrder(order, purpose: .run) else {
-            return refuse(order, "the step does not name all that it takes to run it")
+    mutating func performHook(_ request: StepRequest) {
+        guard let hook = hookRequest(request, purpose: .run) else {
+            return refuse(request, "the step does not name all that it takes to run it")
         }
-        guard let agent = order.agent else {
-            let region = order.action.hookRegion?.rawValue ?? "its region"
+        guard let agent = request.agent else {
+            let region = request.action.hookRegion?.rawValue ?? "its region"
             let absence =
-                order.onlyAgent.map { "agent \($0) of \(region) is not connected" }
+                request.onlyAgent.map { "agent \($0) of \(region) is not connected" }
                 ?? "no agent of \(region) that has the hook \(hook.hook) is connected"
-            return end(order.key, .failed(reason: absence))
+            return end(request.key, .failed(reason: absence))
         }
-        hooks.gave(hook, to: agent)
+        hooks.noteSent(hook, to: agent)
         emit(.send(.hookOrder(hook), to: agent))
     }
 
     /// Only the agent that received the request knows its outcome: the journal names that agent.
-    mutating func inspectHook(_ order: StepRequest) {
-        guard let hook = hookOrder(order, purpose: .inspect) else {
-            return refuse(order, "the step does not name all that it takes to run it")
+    mutating func inspectHook(_ request: StepRequest) {
+        guard let hook = hookRequest(request, purpose: .inspect) else {
+            return refuse(request, "the step does not name all that it takes to run it")
         }
-        guard let agent = order.agent else { return finish(order.key, .notDone) }
-        hooks.inspections[order.key] = HookDispatcher.Inspection(
-            order: order,
+        guard let agent = request.agent else { return finish(request.key, .notDone) }
+        hooks.inspections[request.key] = HookDispatcher.Inspection(
+            request: request,
             agent: agent,
             deadline: now.instant + Self.inspectionPatience
         )
@@ -55,7 +55,7 @@ extension Recovery {
             finish(key, .failed(reason: "exit code \(code) on \(agent): \(summary)"))
         case .running:
             hooks.inspections[key] = nil
-            if let hook = hookOrder(inspection.order, purpose: .run) { hooks.gave(hook, to: agent) }
+            if let hook = hookRequest(inspection.request, purpose: .run) { hooks.noteSent(hook, to: agent) }
             advance(key.execution, .inspected(key, .stillRunning))
         case .interrupted: finish(key, .unknown(reason: interruption(of: inspection)))
         case .timedOut: finish(key, .unknown(reason: "killed at its time limit on \(agent)"))
@@ -65,7 +65,7 @@ extension Recovery {
     }
 
     private func interruption(of inspection: HookDispatcher.Inspection) -> String {
-        let (agent, ledger) = (inspection.agent, inspection.order.ledger)
+        let (agent, ledger) = (inspection.agent, inspection.request.ledger)
         guard let ledger, monitoring.agents[agent]?.hello?.ledger != ledger else { return "interrupted on \(agent)" }
         return "\(agent) has lost its record of hooks since it received the order, so the outcome is unknown"
     }
@@ -74,13 +74,13 @@ extension Recovery {
     /// agent that has not received a request yet would answer that nothing was done.
     mutating func askAgainAboutHooks(of agent: AgentID) {
         guard isLeader else { return }
-        for order in hooks.orders(of: agent) {
-            emit(.send(.hookOrder(order.asking), to: agent))
+        for request in hooks.requests(of: agent) {
+            emit(.send(.hookOrder(request.asInspection), to: agent))
         }
         for (key, inspection) in hooks.inspections.sorted(by: { $0.key < $1.key })
         where inspection.agent == agent {
-            guard let order = hookOrder(inspection.order, purpose: .inspect) else { continue }
-            emit(.send(.hookOrder(order), to: agent))
+            guard let request = hookRequest(inspection.request, purpose: .inspect) else { continue }
+            emit(.send(.hookOrder(request), to: agent))
             let deadline = now.instant + Self.inspectionPatience
             hooks.inspections[key]?.deadline = deadline
         }
@@ -105,24 +105,26 @@ extension Recovery {
         advance(key.execution, .ended(key, result))
     }
 
-    private mutating func refuse(_ order: StepRequest, _ reason: String) {
-        end(order.key, .refused(reason: reason))
+    private mutating func refuse(_ request: StepRequest, _ reason: String) {
+        end(request.key, .refused(reason: reason))
     }
 
-    private func hookOrder(_ order: StepRequest, purpose: HookRequest.Purpose) -> HookRequest? {
-        guard let hook = order.action.hook, order.action.hookRegion != nil, let term = context.term else { return nil }
+    private func hookRequest(_ request: StepRequest, purpose: HookRequest.Purpose) -> HookRequest? {
+        guard let hook = request.action.hook, request.action.hookRegion != nil, let term = context.term else {
+            return nil
+        }
         return HookRequest(
-            key: order.key,
+            key: request.key,
             purpose: purpose,
             term: term,
-            application: order.application,
-            epoch: order.epoch,
+            application: request.application,
+            epoch: request.epoch,
             hook: hook,
-            parameters: order.hookEnvironment(
-                startedAt: cluster.executions[order.key.execution]?.state.startedAt
+            parameters: request.hookEnvironment(
+                startedAt: cluster.executions[request.key.execution]?.state.startedAt
             ),
-            timeout: order.timeout,
-            ledger: order.ledger
+            timeout: request.timeout,
+            ledger: request.ledger
         )
     }
 
@@ -161,10 +163,10 @@ extension StepRequest {
 }
 
 extension HookRequest {
-    fileprivate var asking: HookRequest {
-        var order = self
-        order.purpose = .inspect
-        return order
+    fileprivate var asInspection: HookRequest {
+        var request = self
+        request.purpose = .inspect
+        return request
     }
 }
 
@@ -188,16 +190,16 @@ extension HookStatus.State {
 struct HookDispatcher: Sendable {
     /// A query to an agent about the outcome of a request.
     struct Inspection: Sendable {
-        var order: StepRequest
+        var request: StepRequest
         var agent: AgentID
         /// When the agent counts as gone.
         var deadline: Instant
     }
 
-    private(set) var performing: [HookKey: (agent: AgentID, order: HookRequest)] = [:]
+    private(set) var performing: [HookKey: (agent: AgentID, request: HookRequest)] = [:]
     fileprivate(set) var inspections: [HookKey: Inspection] = [:]
 
-    mutating func gave(_ order: HookRequest, to agent: AgentID) { performing[order.key] = (agent, order) }
+    mutating func noteSent(_ request: HookRequest, to agent: AgentID) { performing[request.key] = (agent, request) }
     mutating func forget(_ key: HookKey) {
         performing[key] = nil
         inspections[key] = nil
@@ -211,8 +213,8 @@ struct HookDispatcher: Sendable {
 
     func agent(of key: HookKey) -> AgentID? { performing[key]?.agent }
 
-    func orders(of agent: AgentID) -> [HookRequest] {
-        performing.values.filter { $0.agent == agent }.map(\.order).sorted { $0.key < $1.key }
+    func requests(of agent: AgentID) -> [HookRequest] {
+        performing.values.filter { $0.agent == agent }.map(\.request).sorted { $0.key < $1.key }
     }
 }
 

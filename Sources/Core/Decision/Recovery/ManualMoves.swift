@@ -6,45 +6,60 @@ import Runbook
 extension Recovery {
     /// Moves an application at an operator's request. With `drill`, the move starts that drill.
     mutating func move(
-        _ order: MoveRequest,
+        _ moveRequest: MoveRequest,
         of drill: DrillID? = nil,
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        guard let state = cluster.applications[order.application] else {
-            return answer(request, .usage, "there is no plan for \(order.application)")
+        guard let state = cluster.applications[moveRequest.application] else {
+            return answer(request, .usage, "there is no plan for \(moveRequest.application)")
         }
         guard state.openProposal == nil else {
-            return answer(request, .refused, "proposal \(state.lastProposal) of \(order.application) is open already")
+            return answer(
+                request,
+                .refused,
+                "proposal \(state.lastProposal) of \(moveRequest.application) is open already"
+            )
         }
-        if order.target == state.assignment.region, let unfinished = cluster.unfinishedMove(of: state) {
-            return finish(unfinished, state, order, for: request, by: name)
+        if moveRequest.target == state.assignment.region, let unfinished = cluster.unfinishedMove(of: state) {
+            return finish(unfinished, state, moveRequest, for: request, by: name)
         }
-        let target = order.target ?? (order.kind == .failback ? state.plan.home : nil)
-        let intent = Intent(application: order.application, cause: order.cause(by: name, for: drill), target: target)
-        if !order.dryRun { makeWay(for: intent) }
+        let target = moveRequest.target ?? (moveRequest.kind == .failback ? state.plan.home : nil)
+        let intent = Intent(
+            application: moveRequest.application,
+            cause: moveRequest.cause(by: name, for: drill),
+            target: target
+        )
+        if !moveRequest.dryRun { preempt(for: intent) }
         var (best, denials) = judge(intent, state)
         for index in denials.indices where denials[index].gate == .targetHealth {
             denials[index].reason += remark(onHealing: best ?? target, state)
         }
-        var view = moveView(order, intent.cause, state, best, denials)
+        var view = moveView(moveRequest, intent.cause, state, best, denials)
         guard denials.isEmpty, let chosen = best else {
             let reasons = denials.map(\.description).joined(separator: "; ")
             return answer(request, .refused, "denied: \(reasons)", body: .move(view))
         }
-        let warnings = warnings(ofNeedless: order, state) + warnings(ofObstaclesTo: intent.cause, state, to: chosen)
+        let warnings =
+            warnings(ofNeedless: moveRequest, state) + warnings(ofObstaclesTo: intent.cause, state, to: chosen)
         view.warnings = warnings.isEmpty ? nil : warnings
         let needless = warnings.map { "; \($0)" }.joined()
-        if order.dryRun {
-            return answer(request, .done, "would move \(order.application) to \(chosen)\(needless)", body: .move(view))
+        if moveRequest.dryRun {
+            return answer(
+                request,
+                .done,
+                "would move \(moveRequest.application) to \(chosen)\(needless)",
+                body: .move(view)
+            )
         }
         (view.preparation, view.proposal) = begin(intent, moveTo: chosen)
         if view.preparation != nil {
             let source = state.assignment.region
-            let message = "preparing to move \(order.application) to \(chosen); it stays active in \(source) meanwhile"
+            let message =
+                "preparing to move \(moveRequest.application) to \(chosen); it stays active in \(source) meanwhile"
             return answer(request, .done, message, body: .move(view))
         }
-        answer(request, .done, "moving \(order.application) to \(chosen)\(needless)", body: .move(view))
+        answer(request, .done, "moving \(moveRequest.application) to \(chosen)\(needless)", body: .move(view))
     }
 
     /// Says when a recovering target may count as healthy; empty if it is not recovering.
@@ -57,12 +72,13 @@ extension Recovery {
     }
 
     /// A failover may lose data; from a healthy region there is a better way.
-    private func warnings(ofNeedless order: MoveRequest, _ state: ApplicationState) -> [String] {
+    private func warnings(ofNeedless moveRequest: MoveRequest, _ state: ApplicationState) -> [String] {
         let source = state.assignment.region
-        guard order.kind == .failover, monitoring.standingVerdict(on: source, of: order.application) == .healthy,
+        guard moveRequest.kind == .failover,
+            monitoring.standingVerdict(on: source, of: moveRequest.application) == .healthy,
             monitoring.suspected(source, of: state) == nil
         else { return [] }
-        return ["\(source) is healthy: holdfast switchover \(order.application) would wait for its last writes"]
+        return ["\(source) is healthy: holdfast switchover \(moveRequest.application) would wait for its last writes"]
     }
 
     /// Warnings that do not deny the move, for an operator who may have an alternative.
@@ -90,15 +106,15 @@ extension Recovery {
     private mutating func finish(
         _ move: ExecutionHeader,
         _ state: ApplicationState,
-        _ order: MoveRequest,
+        _ moveRequest: MoveRequest,
         for request: RequestNumber,
         by name: OperatorName
     ) {
-        let (application, region) = (order.application, state.assignment.region)
+        let (application, region) = (moveRequest.application, state.assignment.region)
         if let freeze = cluster.freeze(of: application, at: now.wall) {
             return answer(request, .refused, "denied: frozen by \(freeze.by): \(freeze.reason)")
         }
-        if state.isActiveRegionJudgedLost, !order.overrides.contains(.targetHealth) {
+        if state.isActiveRegionJudgedLost, !moveRequest.overrides.contains(.targetHealth) {
             let advice = bestRollback(of: state)?.offer ?? "see holdfast status"
             let remedy = "to try it all the same, add --override \(GateOverride.targetHealth.rawValue)"
             return answer(request, .refused, "denied: \(region) is lost (\(remedy)); \(advice)")
@@ -110,14 +126,14 @@ extension Recovery {
                 "the plan has no scenario \(move.scenario) that moves \(application) any more"
             )
         }
-        var view = moveView(order, order.cause(by: name), state, region, [])
+        var view = moveView(moveRequest, moveRequest.cause(by: name), state, region, [])
         // Clients follow the execution that comes after this epoch.
         (view.source, view.epoch) = (move.source, Epoch(state.assignment.epoch.rawValue - 1))
         // The region is fenced, and what was lost is lost.
         (view.steps, view.stepsBeforeFence) = (scenario.runbook.map(\.id), nil)
         (view.loss, view.waitsForLastWrite) = (nil, nil)
         let what = "\(scenario.id) again, to finish the move to \(region)"
-        guard !order.dryRun else { return answer(request, .done, "would run \(what)", body: .move(view)) }
+        guard !moveRequest.dryRun else { return answer(request, .done, "would run \(what)", body: .move(view)) }
         var passedOver: [PreparedStep] = []
         if move.isRollback { (scenario, passedOver) = scenario.rollingBack(from: move.source, at: now.wall) }
         let prepared = passedOver + (cluster.executions[move.id]?.state.promotions(in: scenario.runbook) ?? [])
@@ -128,28 +144,28 @@ extension Recovery {
             to: region,
             epoch: state.assignment.epoch,
             kind: .manual,
-            order: Attribution(by: name, reason: order.reason),
+            order: Attribution(by: name, reason: moveRequest.reason),
             prepared: prepared.isEmpty ? nil : prepared
         )
         answer(request, .done, "running \(what)", body: .move(view))
     }
 
     private func moveView(
-        _ order: MoveRequest,
+        _ moveRequest: MoveRequest,
         _ cause: FailoverCause,
         _ state: ApplicationState,
         _ target: RegionID?,
         _ denials: [Denial]
     ) -> MoveView {
-        let wait = snapshot.longestWaitForHandOver(of: order.application)
+        let wait = snapshot.longestWaitForHandOver(of: moveRequest.application)
         let scenario = state.plan.movingScenario(for: cause)
         let early = state.stepsBeforeFence(for: cause).map(\.id)
         return MoveView(
-            application: order.application,
+            application: moveRequest.application,
             source: state.assignment.region,
             target: target,
             epoch: state.assignment.epoch,
-            isDryRun: order.dryRun,
+            isDryRun: moveRequest.dryRun,
             denials: denials,
             steps: scenario?.runbook.map(\.id) ?? [],
             stepsBeforeFence: early.isEmpty ? nil : early,

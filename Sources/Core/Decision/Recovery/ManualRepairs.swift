@@ -29,7 +29,7 @@ extension Recovery {
             region: region,
             steps: scenario.runbook.map(\.id),
             changes: scenario.changes.map(\.text),
-            denials: denials(ofOrdering: scenario, state),
+            denials: denials(ofRunning: scenario, state),
             obstacles: findings(inRunbookOf: scenario, state).map(\.message)
         )
         guard view.denials.isEmpty else {
@@ -59,7 +59,7 @@ extension Recovery {
 
     /// Checks may show a fault minutes after an operator has repaired it. A second rollback would go back one release
     /// too far.
-    func wasJustOrdered(_ scenario: Scenario, _ state: ApplicationState) -> Bool {
+    func wasJustRunManually(_ scenario: Scenario, _ state: ApplicationState) -> Bool {
         guard !scenario.movesRegion else { return false }
         return cluster.executions.values.contains { execution in
             let header = execution.state.header
@@ -70,7 +70,7 @@ extension Recovery {
         }
     }
 
-    private func denials(ofOrdering scenario: Scenario, _ state: ApplicationState) -> [Denial] {
+    private func denials(ofRunning scenario: Scenario, _ state: ApplicationState) -> [Denial] {
         let (application, region) = (state.plan.application, state.assignment.region)
         let move = state.openProposal.map { _ in "\(application) is being moved" } ?? unfinished(state)?.summary
         let open = cluster.openRecovery(of: application).map {

@@ -37,12 +37,12 @@ extension Recovery {
         if denials.isEmpty {
             advance(preparation.id, .gatesSeen(denial: nil))
             open(intent, to: target)
-        } else if context.hasHeardEverybody(state.plan.detection) {
+        } else if context.hasWaitedForReports(state.plan.detection) {
             let reasons = denials.map(\.description).joined(separator: "; ")
             advance(preparation.id, .gatesSeen(denial: "denied: \(reasons)"))
         } else {
             // The denial may only be due to reports that have not arrived yet.
-            lookAgain()
+            scheduleReview()
         }
     }
 

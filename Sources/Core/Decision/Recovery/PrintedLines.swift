@@ -6,13 +6,13 @@ import OperatorAPI
 /// This process alone has all of it. The tail of each attempt's output is also in the journal, with the end of the
 /// step.
 struct PrintedLines: Sendable {
-    private struct Roll {
+    private struct LineBuffer {
         var lines: [OutputLine]
         /// The number of the first line that is still here.
         var first = 0
     }
 
-    private var rolls: [ExecutionID: Roll] = [:]
+    private var buffers: [ExecutionID: LineBuffer] = [:]
     private var order: [ExecutionID] = []
 
     /// Adds what an agent sends while a hook runs. `kept` is what the journal has of the execution's output.
@@ -32,12 +32,12 @@ struct PrintedLines: Sendable {
     private mutating func add(_ texts: [String], of key: HookKey, after kept: [OutputLine]) {
         guard !texts.isEmpty else { return }
         let id = key.execution
-        if rolls[id] == nil { begin(id, with: kept) }
-        rolls[id]?.lines += texts.map { OutputLine(step: key.step, attempt: key.attempt, text: $0) }
-        let excess = (rolls[id]?.lines.count ?? 0) - Self.mostLines
+        if buffers[id] == nil { begin(id, with: kept) }
+        buffers[id]?.lines += texts.map { OutputLine(step: key.step, attempt: key.attempt, text: $0) }
+        let excess = (buffers[id]?.lines.count ?? 0) - Self.mostLines
         guard excess > 0 else { return }
-        rolls[id]?.lines.removeFirst(excess)
-        rolls[id]?.first += excess
+        buffers[id]?.lines.removeFirst(excess)
+        buffers[id]?.first += excess
     }
 
     /// The lines from a number on, and the number of the next one to come.
@@ -46,12 +46,12 @@ struct PrintedLines: Sendable {
         from number: Int,
         orKept kept: [OutputLine]
     ) -> (lines: [OutputLine], next: Int) {
-        let roll = rolls[id] ?? Roll(lines: kept)
-        return (Array(roll.lines.dropFirst(max(0, number - roll.first))), roll.first + roll.lines.count)
+        let buffer = buffers[id] ?? LineBuffer(lines: kept)
+        return (Array(buffer.lines.dropFirst(max(0, number - buffer.first))), buffer.first + buffer.lines.count)
     }
 
     private func lines(of key: HookKey) -> [OutputLine] {
-        rolls[key.execution]?.lines.filter { $0.step == key.step && $0.attempt == key.attempt } ?? []
+        buffers[key.execution]?.lines.filter { $0.step == key.step && $0.attempt == key.attempt } ?? []
     }
 
     /// Adds the hook's output tail to a `stepEnded` record; returns any other record unchanged.
@@ -73,10 +73,10 @@ struct PrintedLines: Sendable {
     }
 
     private mutating func begin(_ id: ExecutionID, with kept: [OutputLine]) {
-        rolls[id] = Roll(lines: kept)
+        buffers[id] = LineBuffer(lines: kept)
         order.append(id)
         guard order.count > Self.mostExecutions else { return }
-        rolls[order.removeFirst()] = nil
+        buffers[order.removeFirst()] = nil
     }
 
     /// A screen's worth many times over; older lines are on the host that ran the hook.

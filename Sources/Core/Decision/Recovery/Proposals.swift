@@ -36,10 +36,10 @@ extension Recovery {
         if redirect(proposal, state) { return }
         let denials = denials(of: proposal, state)
         if !denials.isEmpty {
-            guard context.hasHeardEverybody(state.plan.detection) else { return }
+            guard context.hasWaitedForReports(state.plan.detection) else { return }
             return close(proposal, denials.joined(separator: "; "))
         }
-        guard !stopMove(givingWayTo: proposal, state) else { return }
+        guard !stopMove(preemptedBy: proposal, state) else { return }
         let voters = snapshot.voters(for: proposal)
         let isVoted = snapshot.controllerSet.isMajority(where: voters.contains)
         votedAt[proposal.application] = isVoted ? votedAt[proposal.application] ?? now.instant : nil
@@ -113,8 +113,8 @@ extension Recovery {
         }
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
         if proposal.cause.order == nil, loss != nil || state.plan.mayLoseWrites { notifyOfLoss(loss, by: proposal) }
-        tellOfEndedTrip(of: state, because: proposal.cause.summary)
-        endWhatGivesWay(in: proposal.application, to: proposal.epoch.next)
+        notifyOfEndedTrip(of: state, because: proposal.cause.summary)
+        endPreemptedExecution(in: proposal.application, to: proposal.epoch.next)
         let preparation = proposal.preparation.flatMap { cluster.executions[$0]?.state }
         if let preparation { scenario.runbook = scenario.runbook.takingOver(preparation) }
         start(

@@ -36,8 +36,10 @@ struct Recovery: Layer {
 
     init(_ context: ControllerContext) { alerting = Alerting(context) }
 
-    mutating func tell(monitoring event: Monitoring.Event) -> [Monitoring.Finding] { alerting.tell(monitoring: event) }
-    mutating func tell(alerting event: Alerting.Event) { alerting.handle(event) }
+    mutating func dispatch(monitoring event: Monitoring.Event) -> [Monitoring.Finding] {
+        alerting.dispatch(monitoring: event)
+    }
+    mutating func dispatch(alerting event: Alerting.Event) { alerting.handle(event) }
 
     mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
         alerting.promisePostMortem(after: recovery)
@@ -46,7 +48,7 @@ struct Recovery: Layer {
     mutating func handle(_ event: Event) {
         switch event {
         case .electionWon:
-            endExecutionsOfEarlierLife()
+            endExecutionsFromBeforeRestore()
             for open in cluster.openExecutions where !isPlanted(.executionsAreNotResumed) { advance(open.id, .resumed) }
         // The next leader begins with what the journal has.
         case .leadershipLost:
@@ -54,13 +56,14 @@ struct Recovery: Layer {
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
             votedAt = [:]
         case .planReplaced(let before, let plan):
-            tellOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
+            notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
             forgetDNS(of: before.plan, replacedBy: plan)
         case .found(let finding): act(on: finding)
         case .stepEnded(let key, let result): advance(key.execution, .ended(key, result))
         case .stepInspected(let key, let inspection): advance(key.execution, .inspected(key, inspection))
-        case .dnsSeen(let task, let sight, let isAfterRepair): note(sight, of: task, isAfterRepair: isAfterRepair)
+        case .dnsSeen(let task, let observation, let isAfterRepair):
+            note(observation, of: task, isAfterRepair: isAfterRepair)
         case .dnsAdopted(let request, let name, let adoption, let failure):
             finish(adoption, for: request, by: name, failure: failure)
         case .verdictsRecorded:
@@ -91,7 +94,7 @@ struct Recovery: Layer {
         wakeExecutions()
         watchHooks()
         watchDNS()
-        thaw()
+        expireFreezes()
     }
 
     /// When the next review is due without any event; now, while waiting for wall clocks, votes or operators.
@@ -109,7 +112,7 @@ struct Recovery: Layer {
     }
 
     /// Lifts expired freezes.
-    private mutating func thaw() {
+    private mutating func expireFreezes() {
         let scopes = [nil] + cluster.applications.keys.map(Optional.some)
         for scope in scopes {
             guard let freeze = cluster.storedFreeze(of: scope), !freeze.isInForce(at: now.wall) else {

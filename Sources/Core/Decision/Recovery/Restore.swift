@@ -4,7 +4,7 @@ import Domain
 // contract, 3.1 rule 8).
 extension Recovery {
     /// Executions that were open in the backup are not continued: it is unknown how far they got.
-    mutating func endExecutionsOfEarlierLife() {
+    mutating func endExecutionsFromBeforeRestore() {
         guard let restoration = cluster.restoration else { return }
         for execution in cluster.openExecutions where execution.state.header.epoch < restoration.heldEpoch {
             advance(execution.id, .superseded(by: restoration.heldEpoch))
@@ -36,9 +36,9 @@ extension Recovery {
         guard let before = state.assignmentOfBackup else {
             return ["the backup does not contain it, but agents know it"]
         }
-        let claims = monitoring.leases.keepers[state.plan.application]?.claims(above: before.epoch) ?? []
-        let news = claims.map { "agent \($0.agent) knows of epoch \($0.epoch): it was moved after the backup" }
-        return ["the backup has it in \(before.region) under epoch \(before.epoch)"] + news
+        let claims = monitoring.leases.grantors[state.plan.application]?.claims(above: before.epoch) ?? []
+        let laterClaims = claims.map { "agent \($0.agent) knows of epoch \($0.epoch): it was moved after the backup" }
+        return ["the backup has it in \(before.region) under epoch \(before.epoch)"] + laterClaims
     }
 
     /// The records in DNS help to answer; they change only after the answer.
@@ -119,7 +119,7 @@ extension Recovery {
         if let freeze = cluster.freeze(of: application, at: now.wall) {
             denials.append("frozen by \(freeze.by): \(freeze.reason); holdfast unfreeze first")
         }
-        let claims = monitoring.leases.keepers[application]?.guardiansAhead ?? []
+        let claims = monitoring.leases.grantors[application]?.leaseHoldersAhead ?? []
         denials += claims.map { claim in
             "agent \(claim.agent) knows epoch \(claim.epoch), which is later than the restore: drain it if it is wrong, or "
                 + "restore again on a machine whose clock is right"

@@ -57,7 +57,7 @@ extension Recovery {
             monitoring.assessment(of: state.assignment.region, for: state.plan.application)?.failingChecks ?? []
         return state.plan.scenarios.first { scenario in
             scenario.when.isMet(by: verdict, failing: failing) && state.mayTry(scenario.id, on: verdict)
-                && missingHook(for: scenario, state) == nil && !wasJustOrdered(scenario, state)
+                && missingHook(for: scenario, state) == nil && !wasJustRunManually(scenario, state)
         }
     }
 
@@ -65,19 +65,19 @@ extension Recovery {
         guard let state = cluster.applications[application], state.openProposal == nil,
             let verdict = triggeringVerdict(of: scenario, state), state.mayTry(scenario.id, on: verdict)
         else { return false }
-        if wasJustOrdered(scenario, state) {
-            lookAgain()
+        if wasJustRunManually(scenario, state) {
+            scheduleReview()
             return false
         }
         if let hook = missingHook(for: scenario, state) {
             notifyOfNoRepair(scenario, state, without: hook)
             return false
         }
-        lookAgain()
+        scheduleReview()
         if scenario.movesRegion {
             let intent = Intent(application: application, cause: .scenario(scenario.id, verdict: verdict))
             moves.want(application, at: now.instant)
-            makeWay(for: intent)
+            preempt(for: intent)
             propose(intent)
         } else {
             startInPlace(scenario, for: state)
@@ -191,7 +191,7 @@ extension Recovery {
         denials.allSatisfy { denial in
             switch denial.gate {
             case .simultaneousFailovers: true
-            case .otherExecution: isGivenWay(to: intent, state)
+            case .otherExecution: isPreempting(to: intent, state)
             // The others have reached their verdict a moment before this one.
             case .targetHealthier: monitoring.suspected(state.assignment.region, of: state) != nil
             case .coolDown: state.attempts.isPausing

@@ -6,12 +6,12 @@ package struct Access: Sendable {
     /// By digest. Expired tokens stay until they are removed, so that their holders get a precise error.
     private var tokens: [String: TokenView] = [:]
     /// The oldest first.
-    private var orders: [(key: IdempotencyKey, answer: String)] = []
+    private var completedCommands: [(key: IdempotencyKey, answer: String)] = []
 
     var allTokens: [TokenView] { tokens.values.sorted { $0.name < $1.name } }
 
-    func order(like key: IdempotencyKey) -> (key: IdempotencyKey, answer: String)? {
-        orders.last { $0.key.text == key.text && $0.key.by == key.by }
+    func completedCommand(like key: IdempotencyKey) -> (key: IdempotencyKey, answer: String)? {
+        completedCommands.last { $0.key.text == key.text && $0.key.by == key.by }
     }
 
     mutating func apply(_ event: AccessEvent, at time: Timestamp) {
@@ -21,8 +21,8 @@ package struct Access: Sendable {
             tokens[digest] = TokenView(name: name, may: role, until: until, addedBy: by, addedAt: time)
         case .tokenRemoved(let name, _, _): remove(name)
         case .orderTaken(let key, let answer):
-            orders.append((key, answer))
-            if orders.count > Self.mostOrders { orders.removeFirst() }
+            completedCommands.append((key, answer))
+            if completedCommands.count > Self.maxIdempotencyKeys { completedCommands.removeFirst() }
         }
     }
 
@@ -31,7 +31,7 @@ package struct Access: Sendable {
 
     private mutating func remove(_ name: TokenName) { tokens = tokens.filter { $0.value.name != name } }
 
-    private static let mostOrders = 1000
+    private static let maxIdempotencyKeys = 1000
 }
 
 extension Access {

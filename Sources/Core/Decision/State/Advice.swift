@@ -63,5 +63,5 @@ extension [ApplicationID] {
 
 extension ApplicationState {
     /// The clause that follows "the move begins"; empty if the plan has no fencing.
-    var fenceWords: String { plan.fencing == .none ? "" : ", and \(assignment.region) is fenced" }
+    var fenceClause: String { plan.fencing == .none ? "" : ", and \(assignment.region) is fenced" }
 }

@@ -64,7 +64,7 @@ extension ClusterState {
             case .page:
                 standingPages[key, default: []].insert(channel)
                 for id in incidents.keys where incidents[id]?.subject.deduplicationKey == key {
-                    incidents[id]?.told.insert(channel)
+                    incidents[id]?.pagedChannels.insert(channel)
                 }
             case .resolved:
                 standingPages[key]?.remove(channel)
@@ -129,7 +129,7 @@ extension ClusterState {
             // Records of earlier versions lack the time of the first symptom, which preceded the verdict's
             // confirmation.
             let began = since ?? time + (.zero - confirm)
-            noteTrouble(of: application, in: region, verdict, began, at: time)
+            noteRegionHealth(of: application, in: region, verdict, began, at: time)
             retitleIncident(about: region, of: application, verdict)
             noteService(of: application, since: began)
         case .proposalOpened(let proposal): open(proposal, at: time)
@@ -144,7 +144,7 @@ extension ClusterState {
         }
     }
 
-    private mutating func noteTrouble(
+    private mutating func noteRegionHealth(
         of application: ApplicationID,
         in region: RegionID,
         _ verdict: Verdict,
@@ -157,7 +157,7 @@ extension ClusterState {
             let healthy = time + (.zero - state.plan.detection.recover)
             applications[application]?.recoveries.noteHealthy(at: healthy)
         } else {
-            applications[application]?.recoveries.note(troubleSince: began)
+            applications[application]?.recoveries.note(unhealthySince: began)
         }
     }
 
@@ -168,7 +168,7 @@ extension ClusterState {
             [Verdict.degraded, .isolated, .unknown].contains(where: { open.titleFacts.contains(.verdict(region, $0)) })
         else { return }
         let names = open.subject.application.map { "\($0): " } ?? ""
-        incidents[open.id]?.title = names + verdict.words(onActive: region)
+        incidents[open.id]?.title = names + verdict.displayText(onActive: region)
         incidents[open.id]?.titleFacts = ReportedFacts()
     }
 
@@ -344,14 +344,14 @@ extension ClusterState {
     private mutating func applyAnswer(
         to id: QuestionID,
         isApproved: Bool,
-        by person: OperatorName,
+        by operatorName: OperatorName,
         at time: Timestamp
     ) {
         guard let asked = questions.removeValue(forKey: id)?.question else { return }
         switch asked.subject {
         case .scenario(let scenario, let target):
             applications[asked.application]?.approved =
-                isApproved ? ApprovedScenario(scenario: scenario, target: target, by: person) : nil
+                isApproved ? ApprovedScenario(scenario: scenario, target: target, by: operatorName) : nil
             if !isApproved { applications[asked.application]?.attempted.insert(scenario) }
         case .drill(let drill): applications[asked.application]?.drills[drill]?.answer(isApproved: isApproved, at: time)
         case .step: break
@@ -377,7 +377,7 @@ extension ClusterState {
         case .joined(let id, let application): join(application, id, at: time)
         case .left(let id, let application, _):
             incidents[id]?.members.removeAll { $0 == application }
-            forgetTrouble(of: application)
+            resetRecoveryAttempts(of: application)
         case .noted(let id, let text, let by, let keys):
             guard by == nil, let position = incidents[id]?.timeline.count else { return }
             if incidents[id]?.cause == nil { incidents[id]?.cause = text }
@@ -386,10 +386,10 @@ extension ClusterState {
             let commander = incidents[id]?.commander ?? by
             incidents[id]?.acknowledgedBy = by
             incidents[id]?.commander = commander
-        case .handedOver(let id, let person, let by):
+        case .handedOver(let id, let operatorName, let by):
             let first = incidents[id]?.acknowledgedBy ?? by
             incidents[id]?.acknowledgedBy = first
-            incidents[id]?.commander = person
+            incidents[id]?.commander = operatorName
         case .escalated(let id, let application, let channels):
             incidents[id]?.escalatedTo[application, default: []].formUnion(channels)
         case .announced(let id, let application, let channel, let text, let isOver):
@@ -416,7 +416,8 @@ extension ClusterState {
             for application in incident.applications { applications[application]?.review?.outageEndedAt = time }
         }
         switch incidents[id]?.subject {
-        case .region, .verdict: for application in incidents[id]?.members ?? [] { forgetTrouble(of: application) }
+        case .region, .verdict:
+            for application in incidents[id]?.members ?? [] { resetRecoveryAttempts(of: application) }
         case .dns, .dnsNeighbours, .execution, .leases, .guardians, .fence, .check, .drill, .exposure, .obstacles,
             .restored, .fenceClosings,
             .verdicts, .controller, .store, .quorum, .certificates, .shortages, nil:
@@ -425,7 +426,7 @@ extension ClusterState {
     }
 
     /// Attempts, holds and questions of an earlier incident do not carry over to the next one.
-    private mutating func forgetTrouble(of application: ApplicationID) {
+    private mutating func resetRecoveryAttempts(of application: ApplicationID) {
         applications[application]?.attempted = []
         applications[application]?.askedToFence = []
         applications[application]?.heldBy = []
@@ -454,7 +455,7 @@ extension ClusterState {
 }
 
 extension Verdict {
-    func words(onActive region: RegionID) -> String { "active region \(region) is \(rawValue)" }
+    func displayText(onActive region: RegionID) -> String { "active region \(region) is \(rawValue)" }
 }
 
 extension ExecutionState {

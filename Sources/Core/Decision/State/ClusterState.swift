@@ -77,7 +77,7 @@ package struct ClusterState: Sendable {
     }
 
     /// Incidents that are resolved, but whose page is still open on some channel.
-    var endsToTell: [Incident] {
+    var undeliveredResolutions: [Incident] {
         standingPages.keys.sorted().compactMap { key in
             guard !isOpen(key) else { return nil }
             return incidents.values.filter { $0.subject.deduplicationKey == key }
@@ -252,7 +252,7 @@ package struct Incident: Hashable, Sendable {
     /// When each application first joined.
     var joinedAt: [ApplicationID: Timestamp] = [:]
     /// The channels that were paged.
-    package var told: Set<ChannelID> = []
+    package var pagedChannels: Set<ChannelID> = []
     var facts = ReportedFacts()
     /// What its title reports.
     var titleFacts = ReportedFacts()

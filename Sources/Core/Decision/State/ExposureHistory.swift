@@ -69,9 +69,9 @@ extension ClusterState {
             // If the clock was set back, an hour would be recorded twice.
             guard start > exposedHour else { return }
             exposedHour = start
-            let told = Dictionary(exposures.map { ($0.application, $0) }) { first, _ in first }
+            let reported = Dictionary(exposures.map { ($0.application, $0) }) { first, _ in first }
             for application in applications.keys where applications[application]?.plan.measuresLoss ?? false {
-                let exposure = told[application] ?? .quiet(application)
+                let exposure = reported[application] ?? .quiet(application)
                 applications[application]?.exposure.note(exposure, inHourFrom: start)
             }
         }
@@ -86,7 +86,7 @@ extension Plan {
 /// The beginnings of one application's recoveries, and the times when regions that were repaired in place were healthy again.
 package struct RecoveryTimes: Hashable, Sendable {
     /// Since when the active region has not been healthy.
-    private var troubleSince: Timestamp?
+    private var unhealthySince: Timestamp?
     private var orderedAt: Timestamp?
     private var starts: [ExecutionID: Timestamp] = [:]
     /// The last execution that repairs the active region in place; earlier ones have not succeeded.
@@ -94,23 +94,23 @@ package struct RecoveryTimes: Hashable, Sendable {
     private var healthyAt: [ExecutionID: Timestamp] = [:]
 
     /// A change of verdict with no healthy period in between is the same outage.
-    mutating func note(troubleSince time: Timestamp) { troubleSince = troubleSince ?? time }
+    mutating func note(unhealthySince time: Timestamp) { unhealthySince = unhealthySince ?? time }
 
     mutating func noteHealthy(at time: Timestamp) {
         if let recovering { healthyAt[recovering] = time }
-        (troubleSince, recovering) = (nil, nil)
+        (unhealthySince, recovering) = (nil, nil)
     }
 
     mutating func order(at time: Timestamp) { orderedAt = time }
 
     /// The application has moved, so faults in its former region no longer matter.
     mutating func begin(_ execution: ExecutionID) {
-        starts[execution] = troubleSince ?? orderedAt
-        (troubleSince, recovering) = (nil, nil)
+        starts[execution] = unhealthySince ?? orderedAt
+        (unhealthySince, recovering) = (nil, nil)
     }
 
     mutating func beginInPlace(_ execution: ExecutionID) {
-        starts[execution] = troubleSince
+        starts[execution] = unhealthySince
         recovering = execution
     }
 

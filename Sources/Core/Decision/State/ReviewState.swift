@@ -38,7 +38,7 @@ package struct ReviewState: Hashable, Sendable {
     }
 
     /// What has changed, in one line; `nil` if nothing has.
-    var news: String? {
+    var changeSummary: String? {
         guard !changes.isEmpty else { return nil }
         let rest = changes.count - Self.mostNamed
         let more = rest > 0 ? ["and \(rest) more: holdfast actions"] : []

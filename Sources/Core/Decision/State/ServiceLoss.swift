@@ -44,7 +44,7 @@ extension ClusterState {
 
     /// The incident's applications that are unavailable. Once one has moved, the incident only concerns repairing the
     /// region.
-    func unwell(in incident: Incident) -> [ApplicationState] {
+    func unavailableApplications(in incident: Incident) -> [ApplicationState] {
         (incident.subject.application.map { [$0] } ?? incident.members).compactMap { applications[$0] }
             .filter { $0.lossSince != nil && isAbout(incident, $0) }
     }

@@ -54,33 +54,33 @@ extension AdminRequests {
         _ builders: [BriefingBuilder],
         at now: Timestamp
     ) -> [String] {
-        let (news, ending) = (
+        let (body, ending) = (
             Array(lines.dropLast(Briefing.Next.lineCount)), Array(lines.suffix(Briefing.Next.lineCount))
         )
         let isOutage = subject?.isLossOfService == true
         let concerned = builders.filter { isOutage || $0.service == .notServed }
         guard builders.count == 1, let builder = builders.first else {
-            return concerned.isEmpty ? lines : news.atMost(mostNews) + overview(of: concerned.map(\.briefing))
+            return concerned.isEmpty ? lines : body.atMost(maxDetailLines) + overview(of: concerned.map(\.briefing))
         }
         guard !concerned.isEmpty else {
             let causes = subject?.isAboutStandbys == true ? builder.faultsOfStandbys : []
-            return news + causes.filter { cause in !news.contains { cause.hasSuffix($0) } } + ending
+            return body + causes.filter { cause in !body.contains { cause.hasSuffix($0) } } + ending
         }
         var briefing = builder.briefing
         let commands = briefing.choices.compactMap(\.command).map(\.withoutReason)
-        let facts = news.filter { line in !commands.contains(where: line.withoutReason.hasSuffix) }
+        let facts = body.filter { line in !commands.contains(where: line.withoutReason.hasSuffix) }
         // A page that asks something else must not end with the answer to the application's question.
         if let answer = facts.lazy.compactMap({ line in
             line.firstRange(of: "holdfast approve ").map { line[$0.lowerBound...] }
         }).first {
-            return news.filter { !$0.hasSuffix(answer) } + Briefing.Next("to say yes", String(answer)).lines
+            return body.filter { !$0.hasSuffix(answer) } + Briefing.Next("to say yes", String(answer)).lines
         }
         // The page's own lines stay, as far as they say more.
         let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
         let known = causes + builder.reassurances
         briefing.wrong =
             causes
-            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(mostNews).map {
+            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(maxDetailLines).map {
                 $0.withReason(builder.outage)
             }
         return briefing.rows(at: now).map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
@@ -99,7 +99,7 @@ extension AdminRequests {
     }
 
     /// Each of thousands of agents may have a line; the incident has all.
-    private static var mostNews: Int { 30 }
+    private static var maxDetailLines: Int { 30 }
 }
 
 extension IncidentSubject {

@@ -29,12 +29,12 @@ struct BriefingBuilder {
     var briefing: Briefing {
         let situations = [
             withoutQuorum, afterRestore, behindAgents, asked, proposed,
-            { (executing() ?? unfinished()).map(withWayOut) }, inTrouble,
+            { (executing() ?? unfinished()).map(withAlternatives) }, notServing,
         ]
         var found = situations.lazy.compactMap { $0() }.first { _ in true } ?? serving()
-        found.since = service == .served ? nil : troubledSince
+        found.since = service == .served ? nil : faultSince
         found.wrong = found.wrong.unique.atMost(Self.mostLines)
-        found.did = deeds
+        found.did = actionsTaken
         return withReasons(found)
     }
 
@@ -57,9 +57,9 @@ struct BriefingBuilder {
     // MARK: The controllers cannot act
 
     private func withoutQuorum() -> Briefing? {
-        guard let trouble = monitoring.undecided(at: now) else { return nil }
+        guard let problem = monitoring.undecided(at: now) else { return nil }
         var briefing = make(.action, "no decisions are possible", next: .controllers)
-        briefing.wrong.insert(trouble.reason, at: 0)
+        briefing.wrong.insert(problem.reason, at: 0)
         briefing.waitsFor = "a leader, and a majority of the coordination store: nothing moves until then"
         return briefing
     }
@@ -84,7 +84,7 @@ struct BriefingBuilder {
     }
 
     private func behindAgents() -> Briefing? {
-        guard let claim = monitoring.leases.keepers[application]?.guardiansAhead.first else { return nil }
+        guard let claim = monitoring.leases.grantors[application]?.leaseHoldersAhead.first else { return nil }
         let next = Briefing.Next("to see which agents know which epoch", "holdfast agents")
         var briefing = make(.action, "no leases are granted", next: next)
         briefing.wrong.insert(
@@ -149,7 +149,7 @@ struct BriefingBuilder {
     private func halted(_ halt: Execution.Halt, in header: ExecutionHeader) -> Briefing {
         let (id, step) = (header.id, halt.step.id)
         let retry = "holdfast executions retry \(id) \(step) --reason …"
-        let then = header.preparing == nil ? "" : "; then the move begins\(state.fenceWords)"
+        let then = header.preparing == nil ? "" : "; then the move begins\(state.fenceClause)"
         // An attempt that may have taken effect is not repeated before an operator has checked.
         let next =
             halt.mayTryAgain && !halt.isInDoubt
@@ -194,7 +194,7 @@ struct BriefingBuilder {
 
     // MARK: Nothing is under way
 
-    private func inTrouble() -> Briefing? {
+    private func notServing() -> Briefing? {
         guard service != .served else { return nil }
         let suspected = monitoring.suspected(active, of: state)
         let wait = suspected.map { TimeText.short($0.at - now.instant) } ?? ""
@@ -228,7 +228,7 @@ struct BriefingBuilder {
             return briefing
         }
         if holds.isEmpty, let scenario {
-            var briefing = make(.patience, verdict.plainly(active), next: explanation(of: active))
+            var briefing = make(.patience, verdict.plainDescription(active), next: explanation(of: active))
             let delay = recovery.delay(of: scenario.when, on: active, of: application)
             let lasting = delay.map { " when this has lasted \($0.text)" } ?? ""
             briefing.waitsFor = "the scenario \(scenario.id), which starts by itself\(lasting)"
@@ -237,7 +237,7 @@ struct BriefingBuilder {
         let isHeld = scenario != nil
         var briefing = make(
             .action,
-            isHeld ? "its failover is held" : verdict.plainly(active),
+            isHeld ? "its failover is held" : verdict.plainDescription(active),
             next: explanation(of: active)
         )
         briefing.wrong += isHeld ? holds.map { "held: \($0)" } : []
@@ -278,7 +278,7 @@ struct BriefingBuilder {
     private func serving() -> Briefing {
         let readiness = recovery.readiness(of: state)
         let ready = Briefing.Next("to see whether a failover would succeed now", "holdfast ready \(application)")
-        let faults = faultsOfStandbys + recovery.alerting.troubleOfHosts(of: state)
+        let faults = faultsOfStandbys + recovery.alerting.hostProblems(of: state)
         var briefing: Briefing
         if let freeze = cluster.freeze(of: application, at: now.wall) {
             let next = unfreezing("when \(freeze.by) is done")
@@ -335,7 +335,7 @@ struct BriefingBuilder {
     }
 
     /// The journal takes a region that is activated as serving, though the move may have more to do.
-    private var troubledSince: Timestamp? {
+    private var faultSince: Timestamp? {
         let run = cluster.openRecovery(of: application)?.state
         return state.lossSince ?? run?.header.incident.flatMap { cluster.incidents[$0]?.openedAt } ?? run?.startedAt
             ?? monitoring.writesStopped(of: state)

@@ -16,7 +16,7 @@ extension BriefingBuilder {
         let refusal = monitoring.refusalOfDatabases(to: application, in: active).map { ["writes fail: \($0)"] } ?? []
         // A check that is down says the same.
         let isSeen = monitoring.assessment(of: active, for: application)?.failingChecks.isEmpty == false
-        return badVerdict(on: active) + recovery.alerting.troubleOfHosts(of: state) + faults(in: active)
+        return badVerdict(on: active) + recovery.alerting.hostProblems(of: state) + faults(in: active)
             + (isSeen ? [] : refusal)
             + closedFences.atMost(Self.mostAlike)
     }
@@ -26,7 +26,7 @@ extension BriefingBuilder {
 
     private func badVerdict(on region: RegionID) -> [String] {
         guard let verdict = recovery.presentVerdict(on: region, of: state), verdict != .healthy else { return [] }
-        return [verdict.plainly(region)]
+        return [verdict.plainDescription(region)]
     }
 
     private func faults(in region: RegionID) -> [String] {
@@ -37,7 +37,7 @@ extension BriefingBuilder {
     /// In a region that is lost, or is being left, they follow from that.
     private var closedFences: [String] {
         guard state.openProposal == nil, verdict != .failed else { return [] }
-        let closed = recovery.activeGuardians(of: state).filter { !$0.isOpen(for: application, at: now.instant) }
+        let closed = recovery.activeLeaseHolders(of: state).filter { !$0.isOpen(for: application, at: now.instant) }
         return closed.map { agent in
             agent.isHeard(within: state.plan.detection.silenceAfter, at: now.instant)
                 ? "the fence of agent \(agent.id) is closed\(cause(ofClosingAt: agent)), so its host refuses writes"
@@ -72,13 +72,13 @@ extension BriefingBuilder {
         return cuts + stops.map { "\($0.region) gets no writes from \(active): \($0.cause)" }.atMost(Self.mostAlike)
             + (stops.first.map { warnings(ofSource: $0.check) } ?? []).atMost(Self.mostAlike)
             + [loss.map { "a failover would lose \($0.summary)" }].compactMap(\.self)
-            + state.plan.targets(from: active).flatMap(trouble(ofStandby:))
+            + state.plan.targets(from: active).flatMap(problem(ofStandby:))
             + monitoring.divergences(of: state, at: now.instant).filter(\.isPromoted).map(\.note)
             + monitoring.archivingLapses(of: state)
     }
 
     /// Without the votes of other regions, which read as if those were down.
-    private func trouble(ofStandby region: RegionID) -> [String] {
+    private func problem(ofStandby region: RegionID) -> [String] {
         guard let verdict = badVerdict(on: region).first else { return [] }
         let assessment = monitoring.assessment(of: region, for: application)
         let own = (assessment?.ownFaults.atMost(Self.mostAlike) ?? []) + (assessment?.hints(by: state.plan) ?? [])
@@ -95,7 +95,7 @@ extension BriefingBuilder {
 
     /// Why no scenario starts, as the end of a sentence.
     func whyNothingHappens(on verdict: Verdict) -> String {
-        if monitoring.assessment(of: active, for: application)?.needsAPerson == true {
+        if monitoring.assessment(of: active, for: application)?.needsOperator == true {
             return "since other regions have not seen \(active) up under this plan"
         }
         let fitting = state.plan.scenarios.first {
@@ -110,9 +110,9 @@ extension BriefingBuilder {
 
     // MARK: What was done
 
-    var deeds: [Briefing.Deed] {
+    var actionsTaken: [Briefing.Deed] {
         let freeze = cluster.freeze(of: application, at: now.wall).map(deed)
-        return (deedsOfRunbook + [freeze].compactMap(\.self)).sorted { $0.at < $1.at }
+        return (runbookActions + [freeze].compactMap(\.self)).sorted { $0.at < $1.at }
     }
 
     /// Includes contact details, so that operators can ask the colleague before lifting the freeze.
@@ -128,7 +128,7 @@ extension BriefingBuilder {
 
     /// Whether operators may not know yet where it runs.
     var hasJustMoved: Bool {
-        cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 < Self.newsFor } ?? false
+        cluster.presentMove(of: state)?.state.endedAt.map { now.wall - $0 < Self.recentWindow } ?? false
     }
 
     /// The data loss of a move, as its incident reported it.
@@ -136,9 +136,9 @@ extension BriefingBuilder {
         header.incident.flatMap { cluster.incidents[$0]?.facts.loss(ofMoving: application, to: header.target) }
     }
 
-    private var deedsOfRunbook: [Briefing.Deed] {
+    private var runbookActions: [Briefing.Deed] {
         guard let run = (cluster.openRecovery(of: application) ?? cluster.presentMove(of: state))?.state,
-            let start = run.startedAt, run.endedAt.map({ now.wall - $0 < Self.newsFor }) ?? true
+            let start = run.startedAt, run.endedAt.map({ now.wall - $0 < Self.recentWindow }) ?? true
         else { return [] }
         let header = run.header
         let cause = (header.isMove ? state.movedBy : header.preparing).map { " (\($0.summary))" } ?? ""
@@ -161,13 +161,13 @@ extension BriefingBuilder {
         return [beginning] + steps.suffix(Self.mostSteps)
     }
 
-    private static var newsFor: Duration { .seconds(3600) }
+    private static var recentWindow: Duration { .seconds(3600) }
     private static var mostSteps: Int { 3 }
 }
 
 extension Verdict {
     /// The verdict in plain language.
-    func plainly(_ region: RegionID) -> String {
+    func plainDescription(_ region: RegionID) -> String {
         switch self {
         case .healthy: "\(region) is healthy"
         case .failed: "\(region) has failed"

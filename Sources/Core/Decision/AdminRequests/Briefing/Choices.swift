@@ -41,8 +41,8 @@ extension BriefingBuilder {
         } else {
             let options =
                 (targets.count > 1 ? ["--to \(target)"] : []) + (gates.isEmpty ? [] : [acceptance(in: target)])
-            let words = ["holdfast failover \(application)"] + options + ["--reason …"]
-            going = Briefing.Next("to go on in \(target)", words.joined(separator: " "))
+            let displayText = ["holdfast failover \(application)"] + options + ["--reason …"]
+            going = Briefing.Next("to go on in \(target)", displayText.joined(separator: " "))
         }
         briefing.choices = [
             waiting,
@@ -74,7 +74,7 @@ extension BriefingBuilder {
     }
 
     private func acceptance(in target: RegionID) -> String {
-        recovery.loss(in: target, state).map { "--accept-loss \($0.loss.withRoom)" }
+        recovery.loss(in: target, state).map { "--accept-loss \($0.loss.withMargin)" }
             ?? "--override \(GateOverride.unknownLoss.rawValue)"
     }
 
@@ -90,7 +90,7 @@ extension BriefingBuilder {
 
     /// For a silent lease holder in a healthy region.
     var startOfAgent: Briefing.Next? {
-        recovery.activeGuardians(of: state).first {
+        recovery.activeLeaseHolders(of: state).first {
             $0.isUnheard(for: state.plan.detection.silenceAfter, at: now.instant)
         }
         .map { Briefing.Next("on the host of agent \($0.id)", "systemctl start holdfast-agent") }

@@ -17,8 +17,8 @@ extension Recovery {
         guard state.assignment.isActivated else { return .notServed }
         let parts = [writes, serviceByVerdict(on: region, of: state), serviceAfterMove(of: state)]
         if parts.contains(.notServed) { return .notServed }
-        let isAstray = state.plan.dns.contains { self.isAstray($0.id, of: state.plan.application) }
-        return parts.contains(.unknown) || isAstray || state.openProposal != nil ? .unknown : .served
+        let hasDrifted = state.plan.dns.contains { self.hasDrifted($0.id, of: state.plan.application) }
+        return parts.contains(.unknown) || hasDrifted || state.openProposal != nil ? .unknown : .served
     }
 
     /// The verdict of the cluster; this controller's own while the journal may be out of date.
@@ -28,7 +28,7 @@ extension Recovery {
     }
 
     /// The agents of the active region that have a fence for it.
-    func activeGuardians(of state: ApplicationState) -> [AgentView] {
+    func activeLeaseHolders(of state: ApplicationState) -> [AgentView] {
         guard state.plan.fencing == .lease else { return [] }
         let (region, application, now) = (state.assignment.region, state.plan.application, now.instant)
         return monitoring.agents.all(in: region) { $0.isExpected(at: now) && $0.lease(of: application) != nil }
@@ -54,11 +54,11 @@ extension Recovery {
         guard monitoring.refusalOfDatabases(to: application, in: state.assignment.region) == nil else {
             return .notServed
         }
-        let guardians = activeGuardians(of: state)
-        if guardians.allSatisfy({ $0.isOpen(for: application, at: now.instant) && !alerting.isRefused($0.id) }) {
+        let leaseHolders = activeLeaseHolders(of: state)
+        if leaseHolders.allSatisfy({ $0.isOpen(for: application, at: now.instant) && !alerting.isRefused($0.id) }) {
             return .served
         }
-        let isClosed = guardians.allSatisfy {
+        let isClosed = leaseHolders.allSatisfy {
             $0.isFenced(for: application) && $0.isHeard(within: silence, at: now.instant)
         }
         return isClosed ? .notServed : .unknown
@@ -76,10 +76,10 @@ extension Recovery {
         let names = missing.filter { $0.step.action.controllerStep == .dnsFailover }
         if let end = move.endedAt {
             // After the move has ended, the records are repaired, or operators are paged about why not.
-            let isTold = state.plan.dns.contains {
+            let hasDNSIncident = state.plan.dns.contains {
                 cluster.openIncident(about: .dns($0.id, state.plan.application)) != nil
             }
-            return !names.isEmpty && (isTold || now.wall - end < Self.longestRepair) ? .unknown : .served
+            return !names.isEmpty && (hasDNSIncident || now.wall - end < Self.longestRepair) ? .unknown : .served
         }
         if names.contains(where: { !$0.isDone }) { return .notServed }
         let isUntried = missing.contains { $0.step.action.controllerStep == .httpVerify && !$0.isDone }

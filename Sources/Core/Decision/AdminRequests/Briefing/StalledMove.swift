@@ -4,7 +4,7 @@ import OperatorAPI
 // A move whose target is lost cannot be finished, so operators are offered another region instead.
 extension BriefingBuilder {
     /// The briefing of a move that is open or unfinished, revised if its target cannot take over. No step's timeout is waited for.
-    func withWayOut(_ briefing: Briefing) -> Briefing {
+    func withAlternatives(_ briefing: Briefing) -> Briefing {
         guard cluster.openRecovery(of: application)?.state.header.isMove ?? true else { return briefing }
         guard recovery.isActiveRegionLost(state) else {
             // The target's database may be beyond repair.

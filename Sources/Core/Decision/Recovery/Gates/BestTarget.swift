@@ -13,7 +13,7 @@ extension Recovery {
         var isProposed = false
         /// Only checks whether a failover slot should be reserved, without considering reservations itself, which would
         /// recurse.
-        var isAboutPlaces = false
+        var isSlotQuery = false
         /// The execution that prepared this move, and so does not block it.
         var preparation: ExecutionID?
         /// `false` for callers that report fence gaps themselves.
@@ -73,9 +73,9 @@ extension Recovery {
             isApproved: isApproved(scenario, state, to: target) || intent.isProposed,
             attempts: intent.isProposed ? AutomaticAttempts() : state.attempts,
             detection: state.plan.detection,
-            otherExecution: otherExecution(inTheWayOf: intent, state),
+            otherExecution: otherExecution(blocking: intent, state),
             simultaneousFailovers: moves,
-            placesKept: moves < mostMoves ? placesKept(from: intent, state) : [],
+            reservedSlots: moves < mostMoves ? reservedSlots(from: intent, state) : [],
             mostSimultaneousFailovers: mostMoves,
             application: intent.application,
             source: source,
@@ -143,7 +143,7 @@ extension Recovery {
             failingChecks: Set(failing.map(\.check)).sorted(),
             isRecovering: failing.allSatisfy { $0.latest.outcome == .passed },
             databasesWithoutSource: oldPrimaries,
-            hasGuardian: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
+            hasLeaseHolder: state.plan.fencing == .none || agents.contains { $0.hasSoundFence(for: state.plan) },
             pagesNeverUp: state.plan.fencing == .lease ? pages.map(\.check).sorted() : [],
             lagWarning: reports.lazy.filter { gauges.contains($0.check) }.compactMap(\.latest.warningText).first,
             areDatabaseHostsUp: oldPrimaries.allSatisfy { isHostUp(of: $0, in: target, state) }
@@ -212,7 +212,7 @@ extension AgentView {
     }
 
     /// Whether the agent's database is not a standby, according to a replication check.
-    fileprivate func followsNobody(_ database: String, of plan: Plan) -> Bool {
+    fileprivate func isPrimary(_ database: String, of plan: Plan) -> Bool {
         plan.gauges(of: database).contains { replication.primaries[$0] != nil }
     }
 }
@@ -222,7 +222,7 @@ extension Recovery {
     func databasesWithoutSource(in region: RegionID, _ state: ApplicationState) -> [String] {
         let seen = monitoring.agents.all(in: region, where: \.isConnected)
         return state.plan.promotedDatabases.filter { database in
-            seen.contains { $0.followsNobody(database, of: state.plan) }
+            seen.contains { $0.isPrimary(database, of: state.plan) }
                 || isLeftAsPrimary(database, in: region, state)
         }
     }

@@ -16,7 +16,7 @@ package struct GateInputs: Sendable {
     package var otherExecution: String?
     package var simultaneousFailovers: Int
     /// Applications of higher priority that are about to be moved too.
-    package var placesKept: [ApplicationID]
+    package var reservedSlots: [ApplicationID]
     package var mostSimultaneousFailovers: Int
     package var application: ApplicationID
     package var source: RegionID
@@ -56,7 +56,7 @@ package struct TargetState: Hashable, Sendable {
     /// Databases that the runbook would promote, but that are not standbys.
     package var databasesWithoutSource: [String]
     /// It has an agent that can hold the lease, where the plan fences by leases.
-    package var hasGuardian: Bool
+    package var hasLeaseHolder: Bool
     /// HTTP checks that have never been up behind its closed fence.
     package var pagesNeverUp: [CheckID] = []
     /// What a check that measures its lag warns of.
@@ -99,7 +99,7 @@ extension GateInputs {
 
     /// Whether an operator chose the time of the move. Drills schedule themselves, and obey the same limits as
     /// failovers.
-    private var isAtWill: Bool { cause.order != nil && cause.drill == nil }
+    private var isOperatorInitiated: Bool { cause.order != nil && cause.drill == nil }
 
     /// An operator's command needs no approval and no cool-down. A drill's approval is configured in the drill itself.
     fileprivate var modeDenial: String? {
@@ -108,7 +108,7 @@ extension GateInputs {
     }
 
     fileprivate var coolDownDenial: String? {
-        guard !isAtWill, !isPlanted(.coolDownIsIgnored), let last = attempts.last,
+        guard !isOperatorInitiated, !isPlanted(.coolDownIsIgnored), let last = attempts.last,
             let next = attempts.nextMayBegin(detection), now < next
         else { return nil }
         let inVain = attempts.givenUp > 0 ? ", \(attempts.givenUp) in a row were given up" : ""
@@ -119,10 +119,10 @@ extension GateInputs {
     }
 
     fileprivate var capDenial: String? {
-        guard !isAtWill, simultaneousFailovers + placesKept.count >= mostSimultaneousFailovers else {
+        guard !isOperatorInitiated, simultaneousFailovers + reservedSlots.count >= mostSimultaneousFailovers else {
             return nil
         }
-        let kept = placesKept.map(\.rawValue).joined(separator: ", ")
+        let kept = reservedSlots.map(\.rawValue).joined(separator: ", ")
         let places = kept.isEmpty ? "" : ", places are reserved for \(kept)"
         let most = mostSimultaneousFailovers
         return "\(simultaneousFailovers) applications are being moved\(places); at most \(most) may be at once"
@@ -132,7 +132,7 @@ extension GateInputs {
         guard !overrides(.targetHealth) else { return nil }
         if isRollback {
             return target.areDatabaseHostsUp
-                ? guardianDenial
+                ? leaseHolderDenial
                 : "the host of the old primary in \(target.region) does not report: bring it back first"
         }
         if target.verdict != .healthy {
@@ -142,11 +142,11 @@ extension GateInputs {
         if !target.votes.isEmpty, !target.votes.contains(.up) {
             return "no other region sees \(target.region) up"
         }
-        return guardianDenial
+        return leaseHolderDenial
     }
 
-    private var guardianDenial: String? {
-        target.hasGuardian ? nil : "\(target.region) has no agent that can hold the write lease"
+    private var leaseHolderDenial: String? {
+        target.hasLeaseHolder ? nil : "\(target.region) has no agent that can hold the write lease"
     }
 
     /// A planned move is made between two healthy regions.
@@ -164,7 +164,7 @@ extension GateInputs {
         guard let otherStandby, !cause.accepts(loss) else { return nil }
         let cost = loss.map { "would lose \($0.summary)" } ?? "the loss is unknown"
         let option =
-            loss.map { "--accept-loss \($0.loss.withRoom)" } ?? "--override \(GateOverride.unknownLoss.rawValue)"
+            loss.map { "--accept-loss \($0.loss.withMargin)" } ?? "--override \(GateOverride.unknownLoss.rawValue)"
         return "\(otherStandby.summary(beside: target.region)); \(cost) (to accept it: \(option))"
     }
 
@@ -174,7 +174,7 @@ extension GateInputs {
         let accepted = max(objective, cause.order?.acceptedLoss ?? .zero)
         guard loss.loss > accepted, !isPlanted(.lossIsIgnored) else { return nil }
         return
-            "would lose \(loss.summary); the objective is \(objective.text) (to accept it: --accept-loss \(loss.loss.withRoom))"
+            "would lose \(loss.summary); the objective is \(objective.text) (to accept it: --accept-loss \(loss.loss.withMargin))"
     }
 
     /// Without a gauge the loss is never known, and lint warns of that. A silent gauge does not mean that nothing is lost.
@@ -225,12 +225,12 @@ extension GateInputs {
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"
-            let news = target.isRecovering ? ", but pass again: try again in a moment" : ""
+            let recoveryHint = target.isRecovering ? ", but pass again: try again in a moment" : ""
             // Most health endpoints query the database, which Holdfast itself keeps fenced.
             let cause = target.pagesNeverUp.first.map {
                 "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not, or only_active: true"
             }
-            return "checks of \(target.region) are down: \(failing)\(news)\(cause ?? "") (\(remedy))"
+            return "checks of \(target.region) are down: \(failing)\(recoveryHint)\(cause ?? "") (\(remedy))"
         }
         guard unfenceableDatabases.isEmpty else {
             if let sourceVerdict, [.failed, .unreachable].contains(sourceVerdict) {
@@ -277,5 +277,5 @@ extension OtherStandby {
 extension Duration {
     /// In whole minutes, with a margin for the time it takes to run the command: the loss grows while a region is
     /// silent.
-    var withRoom: String { "\(wholeMilliseconds / 30_000 + 1)m" }
+    var withMargin: String { "\(wholeMilliseconds / 30_000 + 1)m" }
 }

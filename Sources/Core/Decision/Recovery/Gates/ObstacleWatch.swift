@@ -45,16 +45,16 @@ extension Recovery {
         }
         obstacleWatch.dueAt = now.instant + Self.interval / max(cluster.applications.count, 1)
         if let next = obstacleWatch.round.popLast(), let state = cluster.applications[next] {
-            look(at: state)
+            checkObstacles(at: state)
         }
     }
 
-    private mutating func look(at state: ApplicationState) {
+    private mutating func checkObstacles(at state: ApplicationState) {
         let application = state.plan.application
         let before = obstacleWatch.found[application]
         // An unhealthy region is already paged, and a freeze means maintenance. Whatever remains afterwards counts as
         // new.
-        guard monitoring.isWell(state), cluster.freeze(of: application, at: now.wall) == nil else {
+        guard monitoring.isKnownHealthy(state), cluster.freeze(of: application, at: now.wall) == nil else {
             obstacleWatch.found[application] = before?.map {
                 StandingObstacle(found: $0.found, since: now.instant, isNew: true)
             }
@@ -81,9 +81,9 @@ extension Recovery {
     func obstructedSince(_ state: ApplicationState) -> Timestamp? {
         let application = state.plan.application
         let found = obstacleWatch.found[application]?.map(\.since).min().map { now.wall + ($0 - now.instant) }
-        let told = cluster.openIncident(about: .obstacles)?.joinedAt[application]
+        let paged = cluster.openIncident(about: .obstacles)?.joinedAt[application]
         let freeze = cluster.freeze(of: application, at: now.wall)
-        return [found, found == nil ? nil : told, state.lossSince, freeze?.since].compactMap(\.self).min()
+        return [found, found == nil ? nil : paged, state.lossSince, freeze?.since].compactMap(\.self).min()
     }
 
     private static var interval: Duration { .seconds(30) }
@@ -93,36 +93,36 @@ extension Recovery {
     /// One page for all applications: they often have the same obstacle.
     private mutating func pageAboutObstacles() {
         let found = obstacleWatch.found
-        var news: [NewObstacle] = []
+        var unpaged: [NewObstacle] = []
         for application in cluster.applicationsByPriority {
             let standing = found[application, default: []].filter {
                 !$0.isNew && now.instant - $0.since >= Self.patience
             }
-            news += standing.map { NewObstacle(application: application, summary: $0.found.view.summary) }
+            unpaged += standing.map { NewObstacle(application: application, summary: $0.found.view.summary) }
         }
-        news.removeAll { cluster.hasReported($0.fact, about: .obstacles) }
-        guard news.isEmpty else { return page(about: news) }
+        unpaged.removeAll { cluster.hasReported($0.fact, about: .obstacles) }
+        guard unpaged.isEmpty else { return page(about: unpaged) }
         // A new leader has to check them first.
-        guard let told = cluster.openIncident(about: .obstacles)?.applications,
-            told.allSatisfy({ found[$0]?.isEmpty ?? (cluster.applications[$0] == nil) })
+        guard let paged = cluster.openIncident(about: .obstacles)?.applications,
+            paged.allSatisfy({ found[$0]?.isEmpty ?? (cluster.applications[$0] == nil) })
         else { return }
         settle(.obstacles, "nothing is known that would stop one")
     }
 
-    private mutating func page(about news: [NewObstacle]) {
+    private mutating func page(about unpaged: [NewObstacle]) {
         let what = "a failover would not succeed now"
         let id = cluster.openIncident(about: .obstacles)?.id ?? cluster.nextIncident
         if cluster.incidents[id] == nil {
             record(.incident(.opened(id, about: .obstacles, what)))
         }
-        let applications = cluster.applicationsByPriority.filter { name in news.contains { $0.application == name } }
+        let applications = cluster.applicationsByPriority.filter { name in unpaged.contains { $0.application == name } }
         for application in applications { record(.incident(.joined(id: id, application: application))) }
-        record(.incident(.noted(id, news.map(\.text), facts: news.map(\.fact))))
+        record(.incident(.noted(id, unpaged.map(\.text), facts: unpaged.map(\.fact))))
         for channel in alerting.channels(for: applications) {
             let own = applications.filter {
                 alerting.pagers(of: $0).contains(channel)
             }
-            let lines = news.filter { own.contains($0.application) }.map(\.text)
+            let lines = unpaged.filter { own.contains($0.application) }.map(\.text)
             let more = lines.count > Self.mostLines ? ["and \(lines.count - Self.mostLines) more: holdfast ready"] : []
             notify(.page, .obstacles, id, own.headline(what), lines.prefix(Self.mostLines) + more, to: [channel])
         }

@@ -58,7 +58,7 @@ struct FoundObstacle: Hashable {
 extension Recovery {
     func readiness(of state: ApplicationState) -> ReadinessView {
         let (target, found) = obstacles(toFailoverOf: state)
-        let planned = troubleOfPlannedMoves(of: state, to: target)
+        let planned = plannedMoveProblems(of: state, to: target)
         let doubt =
             found.contains(where: \.kind.restsOnReports) || !planned.isEmpty ? doubt(about: state, to: target) : nil
         return ReadinessView(
@@ -115,12 +115,12 @@ extension Recovery {
             "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page tells what would stop a failover"
         }
         return [older].compactMap { $0 } + delays(of: state)
-            + alerting.troubleOfHosts(of: state)
+            + alerting.hostProblems(of: state)
             + monitoring.recordsThatStay(of: state)
     }
 
     /// What would stop a planned move by another scenario, but not a failover.
-    private func troubleOfPlannedMoves(of state: ApplicationState, to target: RegionID?) -> [String] {
+    private func plannedMoveProblems(of state: ApplicationState, to target: RegionID?) -> [String] {
         guard let target else { return [] }
         return state.plan.scenarios.filter(\.movesRegion).dropFirst().flatMap { scenario in
             runbookFindings(for: scenario, state, in: target).map { "\(scenario.id): \($0.message)" }
@@ -177,12 +177,12 @@ extension Recovery {
 
     /// What would stop the runbook or cause an outage during it. Shared by readiness queries, dry runs and moves.
     func obstacles(inRunbookOf scenario: Scenario, _ state: ApplicationState, to target: RegionID?) -> [FoundObstacle] {
-        adoptions(state) + runbookObstacles(scenario, state, in: target) + troubledRecords(state)
+        adoptions(state) + runbookObstacles(scenario, state, in: target) + dnsIncidentObstacles(state)
             + unopenedTableFences(state, in: target) + shortfalls(of: state) { $0.dns != nil }
     }
 
     /// The last DNS observation may be newer than the last probe of the key.
-    private func troubledRecords(_ state: ApplicationState) -> [FoundObstacle] {
+    private func dnsIncidentObstacles(_ state: ApplicationState) -> [FoundObstacle] {
         // Before activation, the records are expected to point elsewhere.
         guard state.assignment.isActivated else { return [] }
         return state.plan.dns.compactMap { cluster.openIncident(about: .dns($0.id, state.plan.application)) }
@@ -221,8 +221,8 @@ extension Recovery {
     }
 
     private func silentStore() -> [FoundObstacle] {
-        guard let trouble = monitoring.undecided(at: now) else { return [] }
-        let reason = "nothing can be decided: \(trouble.reason), since \(trouble.since)"
+        guard let problem = monitoring.undecided(at: now) else { return [] }
+        let reason = "nothing can be decided: \(problem.reason), since \(problem.since)"
         return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast status")))]
     }
 
@@ -247,7 +247,7 @@ extension Recovery {
 
     private func seesThirdRegion(from vantage: RegionID, _ state: ApplicationState) -> Bool {
         let thirds = state.plan.regions.map(\.id).filter { $0 != vantage && $0 != state.assignment.region }
-        let observers = monitoring.agents.all(in: vantage) { $0.pulse.isObserver && $0.isExpected(at: now.instant) }
+        let observers = monitoring.agents.all(in: vantage) { $0.liveness.isObserver && $0.isExpected(at: now.instant) }
         let sure = observers.count { agent in
             let reports = thirds.flatMap { agent.reports(on: state.plan.application, subject: $0) }
             return reports.isEmpty || reports.contains { $0.status == .up }
@@ -305,7 +305,7 @@ extension Recovery {
 
     /// The target would get no lease either (safety contract, 3.1 rule 8).
     private func laterEpoch(_ state: ApplicationState) -> [FoundObstacle] {
-        guard let claim = monitoring.leases.keepers[state.plan.application]?.guardiansAhead.first else { return [] }
+        guard let claim = monitoring.leases.grantors[state.plan.application]?.leaseHoldersAhead.first else { return [] }
         let reason =
             "no leases are granted: agent \(claim.agent) knows epoch \(claim.epoch), the store has \(state.assignment.epoch)"
         return [FoundObstacle(.store, .init(reason, remedy: .inspect("holdfast agents")))]

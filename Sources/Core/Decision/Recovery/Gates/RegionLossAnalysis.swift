@@ -20,7 +20,7 @@ struct RegionLossAnalysis {
         (self.monitoring, self.state) = (monitoring, state)
         members = monitoring.storeMembers(at: monitoring.now)
         controllers = monitoring.snapshot.controllerSet.everyone.filter {
-            monitoring.context.isThere($0) && monitoring.snapshot.places[$0]?.region != state.assignment.region
+            monitoring.context.isOnline($0) && monitoring.snapshot.places[$0]?.region != state.assignment.region
         }
     }
 
@@ -49,7 +49,7 @@ struct RegionLossAnalysis {
         guard !set.isMajority(where: controllers.contains) else { return [] }
         let reason =
             "\(controllers.count) of \(set.everyone.count) controllers are online outside of \(active); needed: \(set.majority)"
-        let offline = set.everyone.filter { !monitoring.context.isThere($0) }
+        let offline = set.everyone.filter { !monitoring.context.isOnline($0) }
         let names = offline.isEmpty ? "" : " (offline: \(offline.map(snapshot.title).joined(separator: ", ")))"
         return found(
             .controllers,
@@ -133,7 +133,7 @@ struct RegionLossAnalysis {
 
     private func defects(of controller: ControllerID) -> [FoundObstacle] {
         (monitoring.health(of: controller)?.defects ?? []).flatMap {
-            found(.shortfall, "controller \(controller): \($0.words)")
+            found(.shortfall, "controller \(controller): \($0.displayText)")
         }
     }
 

@@ -1,7 +1,7 @@
 import Domain
 
 /// The times a lease holder's fence closed without a move.
-struct ClosingLog: Hashable, Sendable {
+struct FenceClosingHistory: Hashable, Sendable {
     private struct Closing: Hashable {
         var cause: UnplannedClosings.Cause
         var epoch: Epoch

@@ -5,30 +5,30 @@ import Runbook
 // over a planned move to it (safety contract, 3.2).
 extension Recovery {
     /// Why an open execution blocks the move; `nil` if none is open, or if it can be preempted.
-    func otherExecution(inTheWayOf intent: Intent, _ state: ApplicationState) -> String? {
+    func otherExecution(blocking intent: Intent, _ state: ApplicationState) -> String? {
         guard let open = cluster.openRecovery(of: intent.application), open.id != intent.preparation else {
             return nil
         }
-        guard givesWay(open, to: intent, state) else {
+        guard isPreemptible(open, to: intent, state) else {
             return "execution \(open.id) has not ended; finish or abort it first"
         }
         // An operator need not retry the command: the commit waits instead.
-        guard !isTakenOverByOrder(open, intent.cause, state) else { return nil }
+        guard !isPreemptedByOperator(open, intent.cause, state) else { return nil }
         let awaited = awaitedTries(of: open, state)
         guard !awaited.isEmpty, !isPlanted(.takeOverWaitsForNobody) else { return nil }
         return "execution \(open.id) gives way, and \(awaited.joined(separator: ", ")) is being stopped"
     }
 
     /// Whether the move preempts the open execution.
-    func isGivenWay(to intent: Intent, _ state: ApplicationState) -> Bool {
-        cluster.openRecovery(of: intent.application).map { givesWay($0, to: intent, state) } ?? false
+    func isPreempting(to intent: Intent, _ state: ApplicationState) -> Bool {
+        cluster.openRecovery(of: intent.application).map { isPreemptible($0, to: intent, state) } ?? false
     }
 
     /// Stops other executions as soon as nothing else prevents the move: a failover that is held must not stop a repair.
-    mutating func makeWay(for intent: Intent) {
+    mutating func preempt(for intent: Intent) {
         guard let open = cluster.openRecovery(of: intent.application), !open.state.isAborting,
-            let state = cluster.applications[intent.application], givesWay(open, to: intent, state),
-            !isTakenOverByOrder(open, intent.cause, state),
+            let state = cluster.applications[intent.application], isPreemptible(open, to: intent, state),
+            !isPreemptedByOperator(open, intent.cause, state),
             bestTarget(for: intent).denials.allSatisfy({ $0.gate == .otherExecution })
         else { return }
         // Marks an operator's failover as wanted too, so that the aborted preparation does not advise another move.
@@ -39,9 +39,9 @@ extension Recovery {
     /// Aborts the move that an operator's proposal preempts.
     ///
     /// - Returns: whether it still has running hooks that the commit must wait for.
-    mutating func stopMove(givingWayTo proposal: Proposal, _ state: ApplicationState) -> Bool {
+    mutating func stopMove(preemptedBy proposal: Proposal, _ state: ApplicationState) -> Bool {
         guard let open = cluster.openRecovery(of: proposal.application),
-            isTakenOverByOrder(open, proposal.cause, state)
+            isPreemptedByOperator(open, proposal.cause, state)
         else { return false }
         if !open.state.isAborting {
             advance(open.id, .abortRequested(by: nil, reason: "\(proposal.cause.summary) takes over"))
@@ -50,7 +50,9 @@ extension Recovery {
     }
 
     /// An operator's failover preempts any move whose target is lost, and a rollback preempts any move.
-    private func isTakenOverByOrder(_ execution: Execution, _ cause: FailoverCause, _ state: ApplicationState) -> Bool {
+    private func isPreemptedByOperator(_ execution: Execution, _ cause: FailoverCause, _ state: ApplicationState)
+        -> Bool
+    {
         guard case .failover = cause, execution.state.header.isMove else { return false }
         let targets = state.plan.targets(from: state.assignment.region)
         return isActiveRegionLost(state) || cause.permitsRollback && targets.contains { rollback(to: $0, state) != nil }
@@ -58,7 +60,7 @@ extension Recovery {
 
     /// The epoch has moved: the execution that was preempted ends in the same transaction, and names the steps that it
     /// leaves in doubt (rule S4).
-    mutating func endWhatGivesWay(in application: ApplicationID, to epoch: Epoch) {
+    mutating func endPreemptedExecution(in application: ApplicationID, to epoch: Epoch) {
         guard let open = cluster.openExecution(of: application) else { return }
         advance(open.id, .superseded(by: epoch))
         hooks.forget(open.id)
@@ -67,10 +69,10 @@ extension Recovery {
     /// True for a runbook that moves nothing, and for a planned move to a region that has since failed. A failover's
     /// own execution is not preempted: there the cool-down decides, or the operator who requested it (rule S5). A
     /// move's preparation is preempted by every failover, including an operator's.
-    private func givesWay(_ execution: Execution, to intent: Intent, _ state: ApplicationState) -> Bool {
+    private func isPreemptible(_ execution: Execution, to intent: Intent, _ state: ApplicationState) -> Bool {
         let header = execution.state.header
         if header.preparing != nil { return !intent.cause.isPlanned }
-        guard intent.cause.order == nil else { return isTakenOverByOrder(execution, intent.cause, state) }
+        guard intent.cause.order == nil else { return isPreemptedByOperator(execution, intent.cause, state) }
         if header.source == header.target { return true }
         return header.kind == .manual && header.epoch == state.assignment.epoch && state.movedBy?.isPlanned == true
     }
@@ -93,8 +95,8 @@ extension Recovery {
 extension Recovery {
     /// The applications of higher priority that are active in the same region and about to be moved; at most as many as
     /// there are slots. After `longestSpread`, their slots are released.
-    func placesKept(from intent: Intent, _ state: ApplicationState) -> [ApplicationID] {
-        guard intent.cause.order == nil, !intent.isProposed, !intent.isAboutPlaces, !isPlanted(.placesAreNotKept),
+    func reservedSlots(from intent: Intent, _ state: ApplicationState) -> [ApplicationID] {
+        guard intent.cause.order == nil, !intent.isProposed, !intent.isSlotQuery, !isPlanted(.placesAreNotKept),
             let until = moves.since[intent.application].map({ $0 + longestSpread(in: state.assignment.region) }
             ),
             now.instant < until
@@ -124,7 +126,7 @@ extension Recovery {
             state.openProposal == nil, let (scenario, verdict) = suspicion(of: state, by: deadline)
         else { return false }
         let cause = FailoverCause.scenario(scenario.id, verdict: verdict)
-        let intent = Intent(application: application, cause: cause, isAboutPlaces: true)
+        let intent = Intent(application: application, cause: cause, isSlotQuery: true)
         return bestTarget(for: intent).denials.allSatisfy { denial in
             switch denial.gate {
             case .simultaneousFailovers, .targetHealthier: true
