@@ -1,10 +1,10 @@
 import Domain
 
-/// Everything one agent decides: when to check and to report, when writes are possible, and which orders are stale.
+/// Everything one agent decides: when to check and to report, when writes are possible, and which requests are stale.
 package struct AgentMachine: Sendable {
     package let settings: AgentSettings
     package private(set) var guardians: SortedDictionary<ApplicationID, LeaseHolder> = [:]
-    /// The highest epoch and term seen for each application: an order from a lower one is refused (rule S3).
+    /// The highest epoch and term seen for each application: a request with a lower one is refused (rule S3).
     private var seen: [ApplicationID: HighestSeen]
     /// When each closed fence is to be closed again.
     private var watches: SortedDictionary<ApplicationID, FenceWatch> = [:]
@@ -13,12 +13,12 @@ package struct AgentMachine: Sendable {
     private var observerRole = ObserverRole()
     private var reportEvery = Detection().reportEvery
     private var reportDue: Instant?
-    /// No change of a check is reported before.
+    /// The earliest time for the next report of a status change.
     private var nextChangeReport = Instant.boot
     private var nextReport: ReportNumber = 1
     private var host = HostReport()
-    /// The controller that ordered each hook: it gets the result.
-    private var hookOwners: [HookKey: (controller: ControllerID, order: HookRequest)] = [:]
+    /// The controller that requested each hook, and so receives its result.
+    private var hookOwners: [HookKey: (controller: ControllerID, request: HookRequest)] = [:]
     private var promotions: [ApplicationID: Set<HookName>] = [:]
 
     package init(_ settings: AgentSettings) {
@@ -51,14 +51,14 @@ package struct AgentMachine: Sendable {
         watches[application] = period.map { FenceWatch(every: $0) }
     }
 
-    /// Orders are to be carried out in the order given.
+    /// The returned effects must be carried out in order.
     package mutating func handle(_ event: Event, at now: Instant) -> [Effect] {
         switch event {
         case .started: return start(at: now)
         case .connected: return report(at: now)
         case .received(let controller, let message): return handle(message, from: controller, at: now)
         case .checkEnded(let key, let observation): return note(observation, of: key, at: now)
-        case .guardianTold(let application, let event): return inform(guardianOf: application, event, at: now)
+        case .guardianTold(let application, let event): return inform(leaseHolderOf: application, event, at: now)
         case .hookPrinted(let output): return [.send(.hookOutput(output), to: hookOwners[output.key]?.controller)]
         case .hookEnded(let status): return finish(status, at: now)
         case .promotionsChanged(let hooks):
@@ -86,13 +86,13 @@ package struct AgentMachine: Sendable {
     }
 
     private mutating func start(_ application: ApplicationID, at now: Instant) -> [Effect] {
-        let orders = guardians[application]?.start(at: now) ?? []
-        return carryOut(orders, of: application)
+        let holderEffects = guardians[application]?.start(at: now) ?? []
+        return carryOut(holderEffects, of: application)
     }
 
     private mutating func tick(at now: Instant) -> [Effect] {
         var effects: [Effect] = []
-        for application in guardians.keys { effects += inform(guardianOf: application, .woken, at: now) }
+        for application in guardians.keys { effects += inform(leaseHolderOf: application, .woken, at: now) }
         effects += closeAgainWhatIsDue(at: now)
         for key in dueChecks(at: now) { effects += run(key, at: now) }
         if let reportDue, reportDue <= now { effects += report(at: now) }
@@ -104,7 +104,7 @@ package struct AgentMachine: Sendable {
         let checks = checks.values
         var next = reportDue ?? now + reportEvery
         for index in checks.indices where !checks[index].isRunning { next = min(next, checks[index].due) }
-        for guardian in guardians.values { next = min(next, guardian.leaseEnd(at: now) ?? next) }
+        for leaseHolder in guardians.values { next = min(next, leaseHolder.leaseEnd(at: now) ?? next) }
         for watch in watches.values { next = min(next, watch.due ?? next) }
         return next
     }
@@ -133,7 +133,8 @@ package struct AgentMachine: Sendable {
         return [.send(.report(report), to: nil)]
     }
 
-    /// One more than usual. The next one comes when it would have come: controllers may hear of the epoch only after this.
+    /// Sends an extra report without moving the next regular one: controllers may learn of the epoch only after this
+    /// report.
     private mutating func reportBetween(at now: Instant) -> [Effect] {
         let due = reportDue
         defer { reportDue = due }
@@ -142,15 +143,15 @@ package struct AgentMachine: Sendable {
 
     private var hostReport: HostReport {
         var report = host
-        for guardian in guardians.values where guardian.timesFoundOpen > 0 {
-            report.fencesFoundOpen[guardian.application] = UInt64(guardian.timesFoundOpen)
+        for leaseHolder in guardians.values where leaseHolder.timesFoundOpen > 0 {
+            report.fencesFoundOpen[leaseHolder.application] = UInt64(leaseHolder.timesFoundOpen)
         }
         return report
     }
 
     // MARK: Checks
 
-    /// Of the same version, an older controller may have assigned only a part.
+    /// For the same version, an older controller may have assigned only some of the checks.
     private mutating func adopt(_ assignment: CheckAssignment, at now: Instant) {
         guard (assignment.version, assignment.checks.count) > (assignmentVersion, checks.count) else { return }
         assignmentVersion = assignment.version
@@ -159,7 +160,7 @@ package struct AgentMachine: Sendable {
         checks = [:]
         for (index, assigned) in assignment.checks.prefix(AgentReport.mostChecks).enumerated() {
             let key = CheckKey(assigned)
-            // A start a little apart from each other keeps the load even.
+            // Staggered starts keep the load even.
             let period = period(of: assigned)
             let isSlow = period > Self.longestFirstWait
             let wait = isSlow ? firstWait(of: key, period) : period * index / max(1, assignment.checks.count)
@@ -168,20 +169,20 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    /// How often it runs here.
+    /// The check's interval on this agent.
     private func period(of assigned: AssignedCheck) -> Duration {
         assigned.subject == settings.region ? assigned.every : assigned.every * observerRole.turns
     }
 
-    /// People want to know soon what an hourly check says. It may cost much, and thousands of agents get it at once: each begins at a moment
-    /// of its own. What others look at more often has time.
+    /// Operators want the first result of an hourly check soon. But it may be expensive, and thousands of agents get it
+    /// at once, so each adds its own jitter. A check that observers run more often can wait a full interval.
     private func firstWait(of key: CheckKey, _ period: Duration) -> Duration {
         let share = "\(settings.id) \(key.application) \(key.check) \(key.subject)".fingerprint % 1000
         let isShared = key.subject != settings.region && observerRole.turns > 1
         return (isShared ? period : Self.longestFirstWait) * Int(share) / 1000
     }
 
-    /// From now on this agent looks at other regions as often as their checks say.
+    /// From now on this agent probes other regions at the checks' full rate.
     private mutating func beginToObserve(at now: Instant) {
         let count = checks.count
         for (index, key) in checks.keys.enumerated() where key.subject != settings.region {
@@ -198,7 +199,7 @@ package struct AgentMachine: Sendable {
         guard let period = checks[key].map({ period(of: $0.assigned) }) else { return [] }
         let assigned = checks.change(key) { check in
             check.isRunning = true
-            // Runs that were missed because the last one was slow are not caught up: results in a row have to span some time.
+            // Runs missed because the last one was slow are skipped: consecutive results must span some time.
             let next = check.due + period
             check.due = next > now ? next : now + period
             return check.assigned
@@ -214,10 +215,11 @@ package struct AgentMachine: Sendable {
         return hasChanged == true ? reportChange(at: now) : []
     }
 
-    /// A change of status is reported at once. But each report has all checks, and hundreds may change together: a report for each would
-    /// keep controllers from granting. So after one, a large agent gathers the next changes for a millisecond a check.
+    /// A status change is reported at once. But each report carries all checks, and hundreds may change together: one
+    /// report per change would keep controllers from granting. So after the first, an agent with many checks batches
+    /// further changes for one millisecond per check.
     private mutating func reportChange(at now: Instant) -> [Effect] {
-        guard checks.count > Self.mostUngatheredChecks, now < nextChangeReport else {
+        guard checks.count > Self.maxUnbatchedChecks, now < nextChangeReport else {
             nextChangeReport = now + .milliseconds(checks.count)
             return report(at: now)
         }
@@ -225,7 +227,7 @@ package struct AgentMachine: Sendable {
         return []
     }
 
-    private static var mostUngatheredChecks: Int { 100 }
+    private static var maxUnbatchedChecks: Int { 100 }
 
     private mutating func note(_ measured: HostReport, at now: Instant) -> [Effect] {
         host.loopLag = max(host.loopLag, measured.loopLag)
@@ -249,13 +251,13 @@ package struct AgentMachine: Sendable {
         case .assignment(let assignment):
             adopt(assignment, at: now)
             return tick(at: now)
-        case .hookOrder(let order): return handle(order, from: controller, at: now)
+        case .hookOrder(let request): return handle(request, from: controller, at: now)
         case .hookStop(let key): return [.stopHook(key)]
         case .refusal: return []
         }
     }
 
-    /// Where an epoch of this region begins, its leases are asked for at once: clients wait for them.
+    /// When a new epoch starts in this region, its leases are requested at once, because clients are waiting.
     private mutating func handle(_ ack: ReportAck, from controller: ControllerID, at now: Instant) -> [Effect] {
         guard ack.process == settings.recollection.process else { return [] }
         if observerRole.take(ack, at: now) { beginToObserve(at: now) }
@@ -267,7 +269,7 @@ package struct AgentMachine: Sendable {
             var answer = answer
             answer.awaitedPromotions.removeAll { promotions[answer.application]?.contains($0) != true }
             return inform(
-                guardianOf: answer.application,
+                leaseHolderOf: answer.application,
                 .answered(controller: controller, report: ack.number, answer),
                 at: now
             )
@@ -275,52 +277,52 @@ package struct AgentMachine: Sendable {
         return hasBegun ? effects + reportBetween(at: now) : effects
     }
 
-    /// Why an order is not carried out, or no longer (rule S3); `nil` if it is.
-    package func refusal(of order: HookRequest) -> Refusal? {
-        order.refusal(by: seen[order.application] ?? HighestSeen(application: order.application))
+    /// Why a hook request is stale and must not run or continue (rule S3); `nil` if it may.
+    package func refusal(of request: HookRequest) -> Refusal? {
+        request.refusal(by: seen[request.application] ?? HighestSeen(application: request.application))
     }
 
-    /// Of a new epoch the leader's first order may tell before any answer does.
-    private mutating func handle(_ order: HookRequest, from controller: ControllerID, at now: Instant) -> [Effect] {
-        var known = seen[order.application] ?? HighestSeen(application: order.application)
-        if let refusal = refusal(of: order) {
-            return [.send(.hookStatus(HookStatus(key: order.key, state: .refused(refusal))), to: controller)]
+    /// The leader's first hook request may announce a new epoch before any ack does.
+    private mutating func handle(_ request: HookRequest, from controller: ControllerID, at now: Instant) -> [Effect] {
+        var known = seen[request.application] ?? HighestSeen(application: request.application)
+        if let refusal = refusal(of: request) {
+            return [.send(.hookStatus(HookStatus(key: request.key, state: .refused(refusal))), to: controller)]
         }
-        hookOwners[order.key] = (controller, order)
-        guard order.term > known.term || order.epoch > known.epoch else { return [.carryOut(order)] }
-        let hasBegun = order.epoch > known.epoch && guardians[order.application] != nil
-        known.term = order.term
-        known.epoch = max(known.epoch, order.epoch)
-        seen[order.application] = known
-        return [.remember(known), .carryOut(order)] + (hasBegun ? reportBetween(at: now) : [])
+        hookOwners[request.key] = (controller, request)
+        guard request.term > known.term || request.epoch > known.epoch else { return [.carryOut(request)] }
+        let hasBegun = request.epoch > known.epoch && guardians[request.application] != nil
+        known.term = request.term
+        known.epoch = max(known.epoch, request.epoch)
+        seen[request.application] = known
+        return [.remember(known), .carryOut(request)] + (hasBegun ? reportBetween(at: now) : [])
     }
 
     /// The step after a promotion may need the fenced ports, so a promotion ends only when they are open.
     private mutating func finish(_ status: HookStatus, at now: Instant) -> [Effect] {
         let owner = hookOwners[status.key]
         if status.state != .running { hookOwners[status.key] = nil }
-        guard case .succeeded = status.state, let order = owner?.order,
-            promotions[order.application]?.contains(order.hook) == true
+        guard case .succeeded = status.state, let request = owner?.request,
+            promotions[request.application]?.contains(request.hook) == true
         else { return [.send(.hookStatus(status), to: owner?.controller)] }
-        return inform(guardianOf: order.application, .promoted(order.hook, order.epoch), at: now)
-            + [.sendAfterFence(order.application, .hookStatus(status), to: owner?.controller)]
+        return inform(leaseHolderOf: request.application, .promoted(request.hook, request.epoch), at: now)
+            + [.sendAfterFence(request.application, .hookStatus(status), to: owner?.controller)]
     }
 
-    // MARK: Guardians
+    // MARK: Lease holders
 
     private mutating func inform(
-        guardianOf application: ApplicationID,
+        leaseHolderOf application: ApplicationID,
         _ event: LeaseHolder.Event,
         at now: Instant
     ) -> [Effect] {
-        let informed = guardians.change(application) { guardian in
-            let before = guardian.fenceState
-            return (before, orders: guardian.handle(event, at: now), after: guardian.fenceState)
+        let informed = guardians.change(application) { leaseHolder in
+            let before = leaseHolder.fenceState
+            return (before, holderEffects: leaseHolder.handle(event, at: now), after: leaseHolder.fenceState)
         }
-        guard let (before, orders, after) = informed else { return [] }
-        let effects = carryOut(orders, of: application)
+        guard let (before, holderEffects, after) = informed else { return [] }
+        let effects = carryOut(holderEffects, of: application)
         watches.change(application) { $0.follow(after, from: before, at: now) }
-        // Reported at once, because a controller waits for it before it votes, or a person before the next step.
+        // Reported at once: a controller waits for it before voting, and an operator before the next step.
         return before == after ? effects : effects + reportFence(of: application, at: now)
     }
 
@@ -331,9 +333,9 @@ package struct AgentMachine: Sendable {
         }
     }
 
-    private mutating func carryOut(_ orders: [LeaseHolder.Effect], of application: ApplicationID) -> [Effect] {
-        orders.compactMap { order in
-            switch order {
+    private mutating func carryOut(_ holderEffects: [LeaseHolder.Effect], of application: ApplicationID) -> [Effect] {
+        holderEffects.compactMap { effect in
+            switch effect {
             case .remember(let epoch): return remember(epoch, of: application)
             case .saveLeaseForSuccessor(let lease): return .saveLeaseForSuccessor(lease, of: application)
             case .close: return .close(application)
@@ -356,7 +358,7 @@ package struct AgentMachine: Sendable {
     /// A closed fence may be opened from outside: a packet filter is flushed, a service is started by hand.
     private mutating func closeAgainWhatIsDue(at now: Instant) -> [Effect] {
         watches.keys.compactMap { application in
-            watches.change(application) { $0.takeTurn(at: now) } == true ? .closeAgain(application) : nil
+            watches.change(application) { $0.takeIfDue(at: now) } == true ? .closeAgain(application) : nil
         }
     }
 
@@ -370,23 +372,23 @@ package struct AgentMachine: Sendable {
             return []
         case .wasOpen:
             watches[application]?.hasClosedAgain(at: now)
-            return inform(guardianOf: application, .fenceFoundOpen, at: now)
+            return inform(leaseHolderOf: application, .fenceFoundOpen, at: now)
         case .failed:
             watches[application]?.hasFailed(at: now)
             return []
         }
     }
 
-    /// The host stood still: in that time no lease was counted and no fence was watched.
+    /// The host was paused: meanwhile no lease timer ran and no fence was monitored.
     private mutating func distrustClock(at now: Instant) -> [Effect] {
-        let fencing = guardians.keys.flatMap { inform(guardianOf: $0, .hostPaused, at: now) }
+        let fencing = guardians.keys.flatMap { inform(leaseHolderOf: $0, .hostPaused, at: now) }
         for application in watches.keys { watches[application]?.bringForward(to: now) }
         return fencing + closeAgainWhatIsDue(at: now)
     }
 }
 
 extension HookRequest {
-    /// Why an order is stale; `nil` if it is not.
+    /// Why the request is stale; `nil` if it is not.
     fileprivate func refusal(by known: HighestSeen) -> Refusal? {
         if term < known.term, !isPlanted(.staleTermsAreObeyed) {
             return Refusal(.staleTerm, "term \(term) is over; this agent has had orders of term \(known.term)")
@@ -398,10 +400,10 @@ extension HookRequest {
     }
 }
 
-/// When one closed fence is closed again.
+/// The schedule for re-closing one closed fence.
 struct FenceWatch: Sendable {
     let every: Duration
-    /// When it is closed again; `nil` while it is not closed, and while it is being closed again.
+    /// The next re-close; `nil` while the fence is not closed, or a re-close is in progress.
     private(set) var due: Instant?
 
     init(every: Duration) { self.every = every }
@@ -417,7 +419,7 @@ struct FenceWatch: Sendable {
     }
 
     /// Whether to close the fence again now. Returns true only once until that attempt has ended.
-    mutating func takeTurn(at now: Instant) -> Bool {
+    mutating func takeIfDue(at now: Instant) -> Bool {
         guard let due, due <= now else { return false }
         self.due = nil
         return true
@@ -433,16 +435,16 @@ struct FenceWatch: Sendable {
     mutating func bringForward(to now: Instant) { due = due.map { min($0, now) } }
 }
 
-/// How often an agent looks at other regions: as often as the controller wants that wants most.
+/// How often an agent probes other regions: at the highest rate that any controller requests.
 struct ObserverRole: Sendable {
-    /// It runs their checks only every so many times.
+    /// Checks of other regions run only once in this many intervals.
     private(set) var turns = 1
     private var isObserverUntil = Instant.boot
 
-    /// Longer than a controller takes to restart, and to hear again who is there.
+    /// Longer than a controller needs to restart and rediscover its agents.
     private static let patience = Duration.seconds(60)
 
-    /// - Returns: whether it looks every time from now on, and did not before.
+    /// - Returns: whether the agent has just become an observer, which probes at the full rate.
     mutating func take(_ ack: ReportAck, at now: Instant) -> Bool {
         let before = turns
         if ack.outsideTurns <= 1 {

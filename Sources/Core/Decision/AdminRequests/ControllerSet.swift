@@ -1,8 +1,8 @@
 import Domain
 import OperatorAPI
 
-// The joint change of the controller set (safety contract, 3.1 rule 7). A person begins it and the leader completes it
-// (`Monitoring.completeSetChange`); until then a person may cancel it.
+// The joint change of the controller set (safety contract, 3.1 rule 7). An operator begins it and the leader completes
+// it (`Monitoring.completeSetChange`); until then an operator may cancel it.
 extension AdminRequests {
     mutating func change(
         _ change: ControllerChange,
@@ -40,7 +40,7 @@ extension AdminRequests {
         answer(request, .done, "the change is cancelled; controllers are \(old.summary)")
     }
 
-    /// The reason why the change may not begin. It is refused if it would fence a guardian.
+    /// The reason why the change may not begin. It is refused if it would fence a lease holder.
     private func refusal(of change: ControllerChange, _ members: [ControllerID]) -> String? {
         let set = snapshot.controllerSet
         if set.outgoing != nil {
@@ -60,7 +60,7 @@ extension AdminRequests {
         if members.count > 1, let crowded = regionWithMajority(of: members) {
             return "a majority of the controllers would be in \(crowded), whose loss would stop them all: choose others"
         }
-        return guardiansThatWouldFence(under: members).first
+        return leaseHoldersThatWouldFence(under: members).first
     }
 
     /// An even number needs one more vote and survives no more failures.
@@ -77,18 +77,18 @@ extension ControllerChange {
         }
     }
 
-    /// The mistake in the names of the order, if any.
+    /// The mistake in the names of the command, if any.
     fileprivate func mistake(in present: [ControllerID]) -> String? {
         switch self {
         case .add(let ids): ids.first(where: present.contains).map { "\($0) is a controller already" }
-        case .remove(let ids): Self.stranger(among: ids, present)
+        case .remove(let ids): Self.nonMember(among: ids, present)
         case .replace(let old, let new):
-            Self.stranger(among: [old], present) ?? (present.contains(new) ? "\(new) is a controller already" : nil)
+            Self.nonMember(among: [old], present) ?? (present.contains(new) ? "\(new) is a controller already" : nil)
         case .cancel: nil
         }
     }
 
-    private static func stranger(among ids: [ControllerID], _ present: [ControllerID]) -> String? {
+    private static func nonMember(among ids: [ControllerID], _ present: [ControllerID]) -> String? {
         ids.first { !present.contains($0) }.map {
             "\($0) is not one of the controllers (\(present.map(\.rawValue).joined(separator: ", ")))"
         }
@@ -104,8 +104,8 @@ extension AdminRequests {
         }
     }
 
-    /// One line for each guardian that holds a lease now and would not hold one by these controllers alone.
-    fileprivate func guardiansThatWouldFence(under members: [ControllerID]) -> [String] {
+    /// One line for each lease holder that holds a lease now and would not hold one by these controllers alone.
+    fileprivate func leaseHoldersThatWouldFence(under members: [ControllerID]) -> [String] {
         let needed = ControllerSetDescription.majority(of: members)
         return monitoring.agents.values.flatMap { agent -> [String] in
             guard agent.isConnected else { return [] }

@@ -23,7 +23,7 @@ package struct PlanOffer: Hashable, Sendable {
     }
 }
 
-// Applying a plan, and what people should know before.
+// Applying a plan, and the warnings that precede it.
 extension AdminRequests {
     mutating func consider(_ offer: PlanOffer, for request: RequestNumber, by name: OperatorName) {
         guard let plan = offer.plan else {
@@ -51,20 +51,21 @@ extension AdminRequests {
         apply(plan, version, offer, by: name)
         let next =
             (cluster.applications[plan.application].map { $0.unadoptedDNS.map($0.command(toAdopt:)) } ?? [])
-            + trials(in: plan, after: state)
+            + channelTests(in: plan, after: state)
         let steps = next.map { "; next: \($0)" }.joined()
         let message = "plan of \(plan.application) is applied, version \(version)\(steps)\(warning)"
         answer(request, .done, message, body: .planChange(view))
     }
 
-    /// Whether a channel reaches people shows only when something is sent there.
-    private func trials(in plan: Plan, after state: ApplicationState?) -> [String] {
+    /// Only a test message shows whether a channel reaches anyone.
+    private func channelTests(in plan: Plan, after state: ApplicationState?) -> [String] {
         let (new, old) = (plan.communications, state?.plan.communications.channels ?? [])
         let untried = new.channels.filter { !old.contains($0) && !new.isForCustomers($0) && $0.uses.kind != .log }
         return untried.map { "holdfast notify test \($0.id) --application \(plan.application)" }
     }
 
-    /// What was seen under the old plan proves nothing (safety contract, 3.3). During an outage people must know that.
+    /// What was seen under the old plan proves nothing (safety contract, 3.3). During an outage operators must know
+    /// that.
     private func lossOfEvidence(by state: ApplicationState) -> String? {
         let (application, region) = (state.plan.application, state.assignment.region)
         guard let verdict = monitoring.assessment(of: region, for: application)?.verdict, verdict != .healthy else {
@@ -76,7 +77,7 @@ extension AdminRequests {
             """
     }
 
-    /// A plan is not pulled from under a move, and never forgets the region that is active.
+    /// A plan cannot be replaced during a move, and must keep the active region.
     private func refusal(of plan: Plan, replacing state: ApplicationState) -> String? {
         if let open = cluster.openRecovery(of: plan.application) {
             let remedy = "if the old plan holds it up, abort it first: holdfast executions abort \(open.id) --reason …"
@@ -98,14 +99,14 @@ extension AdminRequests {
         return nil
     }
 
-    /// At night an old copy of the file is easily taken for the present one.
+    /// During an outage, an old copy of the file is easily mistaken for the current one.
     private func refusal(of plan: Plan, duringOutageOf state: ApplicationState) -> String? {
         let verdict = monitoring.assessment(of: state.assignment.region, for: plan.application)?.verdict
         let isOutage = state.lossSince != nil || verdict.map { $0 != .healthy } ?? false
-        let harms = state.plan.harms(by: plan)
-        guard isOutage, !harms.isEmpty else { return nil }
+        let regressions = state.plan.regressions(by: plan)
+        guard isOutage, !regressions.isEmpty else { return nil }
         return """
-            \(plan.application) is in trouble, and this plan makes its recovery worse: it \(harms.joined(separator: ", ")). \
+            \(plan.application) is in trouble, and this plan makes its recovery worse: it \(regressions.joined(separator: ", ")). \
             holdfast plan show \(plan.application) prints the plan in force; to apply this one all the same, add --override \(PlanOverride.duringOutage.rawValue)
             """
     }
@@ -119,8 +120,8 @@ extension AdminRequests {
             let epoch = cluster.firstEpoch(isKnownToAgents: isKnown)
             record(.failover(.epochCreated(application: plan.application, epoch: epoch, region: home)))
         }
-        tell(monitoring: .planApplied(plan))
-        tell(alerting: .planApplied(channelsBefore: oldChannels))
-        if let before { tell(recovery: .planReplaced(before, by: plan)) }
+        dispatch(monitoring: .planApplied(plan))
+        dispatch(alerting: .planApplied(channelsBefore: oldChannels))
+        if let before { dispatch(recovery: .planReplaced(before, by: plan)) }
     }
 }

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// What the loss of each active region would cost, as this controller has seen it.
+/// The data loss that each active region's failure would cause, as this controller has measured it.
 struct LossWatch: Sendable {
     /// The last hours.
     fileprivate(set) var hours = ExposureWatch()
@@ -13,20 +13,21 @@ struct LossWatch: Sendable {
     mutating func stopLeading() { (exposedSince, clearlyWithinObjective) = ([:], []) }
 }
 
-// The possible data loss of an active region is recorded. If it exceeds the objective, people are paged while the region still lives.
+// The possible data loss of an active region is recorded. If it exceeds the objective, operators are paged while the
+// region still lives.
 extension Alerting {
     /// Every controller measures, so that any new leader can report a whole hour.
     mutating func watchExposure() {
         guard now.instant >= lossWatch.hours.dueAt, !monitoring.isBlind(at: now.instant) else { return }
         let measured = cluster.applications.values.filter(\.plan.measuresLoss)
-        let sights = measured.filter(monitoring.isWell).map { state in
-            ExposureWatch.Sight(
+        let samples = measured.filter(monitoring.isKnownHealthy).map { state in
+            ExposureWatch.Sample(
                 application: state.plan.application,
                 loss: monitoring.losses(of: state, at: now.instant).compactMap { $0.loss?.loss }.min(),
                 limit: state.plan.objectives.rpo
             )
         }
-        lossWatch.hours.add(sights, at: now)
+        lossWatch.hours.add(samples, at: now)
         guard isLeader else { return }
         if !measured.isEmpty { recordExposure() }
         pageAboutExposure()
@@ -56,7 +57,7 @@ extension Alerting {
             }
             return
         }
-        guard monitoring.isWell(state) else {
+        guard monitoring.isKnownHealthy(state) else {
             lossWatch.exposedSince[application] = nil
             return
         }
@@ -71,7 +72,7 @@ extension Alerting {
         }
         guard least.map({ $0 > limit }) ?? true else {
             lossWatch.exposedSince[application] = nil
-            // One that goes up and down about the objective is one trouble, and so are backups that come too seldom.
+            // A loss that oscillates around the objective is one incident, and so are backups that run too rarely.
             guard isPaged, let least, isCovered,
                 best?.origin != .backup || !hasFailingBackups(application, at: now.instant)
             else { return }
@@ -95,7 +96,7 @@ extension Alerting {
         )
     }
 
-    /// A region that was replaced may come back when people have been paged already.
+    /// A region that was replaced may come back when operators have been paged already.
     private mutating func noteDivergences(of state: ApplicationState) {
         guard let incident = cluster.openIncident(about: .exposure(state.plan.application)) else { return }
         for divergence in monitoring.divergences(of: state, at: now.instant)
@@ -114,7 +115,7 @@ extension DivergenceView {
 }
 
 extension ClusterState {
-    /// The applications of which people know it already.
+    /// The applications whose exposure is already paged.
     fileprivate var pagedExposures: Set<ApplicationID> {
         Set(openIncidents.compactMap { if case .exposure(let application) = $0.subject { application } else { nil } })
     }
@@ -132,11 +133,11 @@ extension ClusterState {
 
 /// The data loss that failures of active regions would have caused, hour by hour, as one controller has seen it.
 ///
-/// Every controller watches, and the leader records each hour when it is over: so a new leader needs nothing from the last one.
-/// Time before a controller's start does not count.
+/// Every controller measures, and the leader records each hour when it is over: so a new leader needs nothing from the
+/// last one. Time before a controller's start does not count.
 struct ExposureWatch: Sendable {
-    /// The result of one look at an application.
-    struct Sight: Sendable {
+    /// One sample of an application's possible loss.
+    struct Sample: Sendable {
         var application: ApplicationID
         /// `nil` if unknown.
         var loss: Duration?
@@ -149,38 +150,41 @@ struct ExposureWatch: Sendable {
         fileprivate(set) var exposures: [ApplicationID: HourlyExposure] = [:]
     }
 
-    private var lookedAt: Instant?
+    private var sampledAt: Instant?
     /// The last one is still running.
     private(set) var hours: [Hour] = []
 
     var ended: ArraySlice<Hour> { hours.dropLast() }
-    var dueAt: Instant { lookedAt.map { $0 + Self.betweenLooks } ?? .boot }
+    var dueAt: Instant { sampledAt.map { $0 + Self.sampleInterval } ?? .boot }
 
-    /// The present value counts for the time since the last look, unless that is too long ago.
-    mutating func add(_ sights: [Sight], at now: Moment) {
-        let span = lookedAt.map { min(now.instant - $0, Self.betweenLooks * 2) } ?? .zero
-        lookedAt = now.instant
+    /// The current value counts for the time since the last sample, up to two intervals.
+    mutating func add(_ samples: [Sample], at now: Moment) {
+        let span = sampledAt.map { min(now.instant - $0, Self.sampleInterval * 2) } ?? .zero
+        sampledAt = now.instant
         let start = now.wall.floored(to: .hour)
         if hours.last?.start != start { hours.append(Hour(start: start)) }
         hours.removeFirst(max(0, hours.count - Self.mostHours))
-        for sight in sights {
-            hours[hours.count - 1].exposures[sight.application, default: HourlyExposure(application: sight.application)]
-                .add(sight, for: span)
+        for sample in samples {
+            hours[hours.count - 1].exposures[
+                sample.application,
+                default: HourlyExposure(application: sample.application)
+            ]
+            .add(sample, for: span)
         }
     }
 
     /// A peak that is shorter may be missed.
-    private static var betweenLooks: Duration { .seconds(5) }
-    /// A cluster that has no leader for longer has other troubles.
+    private static var sampleInterval: Duration { .seconds(5) }
+    /// A cluster that has no leader for longer has bigger problems.
     private static var mostHours: Int { 24 }
 }
 
 extension HourlyExposure {
-    fileprivate mutating func add(_ sight: ExposureWatch.Sight, for span: Duration) {
+    fileprivate mutating func add(_ sample: ExposureWatch.Sample, for span: Duration) {
         watched += span
-        guard let loss = sight.loss else { return unknown += span }
-        // Whole seconds are worse than before less often, and tell as much.
+        guard let loss = sample.loss else { return unknown += span }
+        // Rounding up to whole seconds yields fewer new maxima to journal, and is precise enough.
         worst = max(worst ?? .zero, .seconds((loss + .milliseconds(999)).components.seconds))
-        if let limit = sight.limit, loss > limit { exceeded += span }
+        if let limit = sample.limit, loss > limit { exceeded += span }
     }
 }

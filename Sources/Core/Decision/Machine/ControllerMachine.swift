@@ -2,20 +2,20 @@ import Domain
 import OperatorAPI
 import Runbook
 
-/// Everything one controller decides: it watches, grants and votes; as leader it also proposes, commits and recovers.
+/// Everything one controller decides: it monitors, grants and votes; as leader it also proposes, commits and recovers.
 ///
-/// The decisions are taken in four rooms (``Layer``). This type only knows which event goes to which room, and in which order.
+/// The decisions are made in four layers (``Layer``). This type only routes events to them, in the right order.
 package struct ControllerMachine: Sendable {
-    /// After a look that came to nothing, the next ones would find nothing either.
+    /// After a review that had no effect, further reviews are skipped for a while.
     struct Idle: Sendable {
-        /// Unless something happens before.
+        /// Unless an event ends the idle period earlier.
         var until: Instant
         var excusesSilence: Bool
     }
 
-    /// The outermost room, which holds the others.
+    /// The outermost layer, which owns the others.
     private(set) var layers: AdminRequests
-    /// `nil` while something may come of the next look.
+    /// `nil` while the next review may have work.
     private(set) var idle: Idle?
 
     /// Begins with what the first transaction of this process returned, the fold of the journal, and a moment after that
@@ -36,7 +36,7 @@ package struct ControllerMachine: Sendable {
         route(event)
         layers.recordKeys()
         let outcome = layers.context.outcome
-        if let due = layers.context.looksAgainAt, let until = idle?.until { idle?.until = min(until, due) }
+        if let due = layers.context.nextReviewAt, let until = idle?.until { idle?.until = min(until, due) }
         if !outcome.records.isEmpty || idle.map({ $0.until <= now.instant }) == true { idle = nil }
         return outcome
     }
@@ -57,7 +57,7 @@ package struct ControllerMachine: Sendable {
         case .turnSeen(let application, let rota, let turn, let failure):
             monitoring(.rotaRead(application, rota, turn, failure: failure))
             alerting(.rotaRead(application, rota, turn, failure: failure))
-        case .ticked: look()
+        case .ticked: tick()
 
         case .followed(let records): monitoring(.followed(records))
         case .refolded(let cluster): monitoring(.refolded(cluster))
@@ -83,12 +83,12 @@ package struct ControllerMachine: Sendable {
             alerting(.acknowledgementsSeen(page, seen, failure: failure))
         case .acknowledgedByLink(let acknowledgement): alerting(.acknowledgedByLink(acknowledgement))
         case .storeTidied(let failure): alerting(.storeTidied(failure: failure))
-        case .certificateShown(let peer, let trouble): alerting(.certificateShown(peer, trouble))
+        case .certificateShown(let peer, let problem): alerting(.certificateShown(peer, problem))
 
         case .stepEnded(let key, let result): recovery(.stepEnded(key, result))
         case .stepInspected(let key, let inspection): recovery(.stepInspected(key, inspection))
-        case .dnsSeen(let task, let sight, let isAfterRepair):
-            recovery(.dnsSeen(task, sight, isAfterRepair: isAfterRepair))
+        case .dnsSeen(let task, let observation, let isAfterRepair):
+            recovery(.dnsSeen(task, observation, isAfterRepair: isAfterRepair))
         case .dnsAdopted(let request, let name, let adoption, let failure):
             recovery(.dnsAdopted(request, by: name, adoption, failure: failure))
 
@@ -99,28 +99,28 @@ package struct ControllerMachine: Sendable {
         }
     }
 
-    /// What it finds is handed on to the rooms above it.
+    /// Passes Monitoring's findings on to the layers above it.
     private mutating func monitoring(_ event: Monitoring.Event) {
-        for finding in layers.tell(monitoring: event) {
+        for finding in layers.dispatch(monitoring: event) {
             alerting(.found(finding))
             recovery(.found(finding))
         }
     }
 
-    private mutating func alerting(_ event: Alerting.Event) { layers.tell(alerting: event) }
-    private mutating func recovery(_ event: Recovery.Event) { layers.tell(recovery: event) }
+    private mutating func alerting(_ event: Alerting.Event) { layers.dispatch(alerting: event) }
+    private mutating func recovery(_ event: Recovery.Event) { layers.dispatch(recovery: event) }
 
     // MARK: Time
 
-    private mutating func look() {
+    private mutating func tick() {
         let now = layers.now.instant
         if let idle, now < idle.until { return monitoring(.idled(excusesSilence: idle.excusesSilence)) }
         review()
         let outcome = layers.context.outcome
         idle = nil
         guard outcome.records.isEmpty, outcome.immediate.isEmpty, outcome.afterCommit.isEmpty else { return }
-        // The deadlines of thousands of agents are asked for last.
-        let due = min(layers.context.looksAgainAt ?? layers.latestDue, layers.recovery.nextDue, layers.alerting.nextDue)
+        // Monitoring's deadlines are computed last, because they cover thousands of agents.
+        let due = min(layers.context.nextReviewAt ?? layers.latestDue, layers.recovery.nextDue, layers.alerting.nextDue)
         guard due > now else { return }
         idle = Idle(
             until: min(due, layers.monitoring.nextDue),
@@ -139,7 +139,7 @@ package struct ControllerMachine: Sendable {
         monitoring(.lookEnded)
     }
 
-    /// What a leader decides as soon as the board or the time may allow it.
+    /// The leader's decisions, made whenever a new snapshot or the passage of time may enable them.
     private mutating func decide() {
         monitoring(.decisionsBegan)
         for pair in layers.monitoring.verdicts.judges.keys { monitoring(.verdictIsDue(pair)) }
@@ -148,7 +148,7 @@ package struct ControllerMachine: Sendable {
     }
 }
 
-// What the shell may ask between events. The rooms say what each means.
+// Queries that the `Controller` actor may make between events. They are documented in the layers.
 extension ControllerMachine {
     package var settings: ControllerSettings { layers.settings }
     package var snapshot: CoordinationSnapshot { layers.snapshot }

@@ -2,20 +2,20 @@ import Domain
 
 /// What this controller has granted and promised.
 struct Leases: Sendable {
-    fileprivate(set) var keepers: SortedDictionary<ApplicationID, LeaseGrantor> = [:]
-    /// The state of the last grants that were left to guardians, by earlier processes and by this one.
+    fileprivate(set) var grantors: SortedDictionary<ApplicationID, LeaseGrantor> = [:]
+    /// The state of the hand-over grants of this process and its predecessors.
     fileprivate(set) var handOver: HandOverState
     /// When it last reported to the store that its grants under the outgoing controller set have ended.
     fileprivate var oldGrantsEndAnnouncedAt: Instant?
-    /// Since when a majority of the controllers can know of each agent that people have drained, and grant it no lease.
+    /// For each drained agent, since when a majority of the controllers can know of the drain and refuse it leases.
     fileprivate(set) var drainedSince: [AgentID: Instant] = [:]
-    /// Since when each controller has had no grant alive, as far as this one knows.
+    /// Since when each controller has had no valid grant, as far as this one knows.
     fileprivate var grantsEnded: [ApplicationID: [ControllerID: Instant]] = [:]
-    /// When the last grants of other controllers expire, and from when on the store may be asked again to forget them.
+    /// When other controllers' hand-over grants expire, and when their deletion may next be requested.
     fileprivate var expiry = LastGrantExpiry()
     fileprivate var forgetAgainAt = Instant.boot
 
-    var dues: [Instant] { keepers.values.compactMap(\.grantsEnd) + expiry.dues + [forgetAgainAt] }
+    var dues: [Instant] { grantors.values.compactMap(\.grantsEnd) + expiry.dues + [forgetAgainAt] }
 
     init(after left: HandOver) { handOver = left.entries.isEmpty ? .nothing : .inherited(left, askedAt: nil) }
 
@@ -24,11 +24,11 @@ struct Leases: Sendable {
     }
 }
 
-// The board, the keepers, and what this controller agrees to.
+// Feeds snapshots to the grantors, and decides which proposals this controller agrees to.
 extension Monitoring {
     mutating func learn(_ snapshot: CoordinationSnapshot) {
         // A controller that comes back learns of the drains only now.
-        if !context.isMajorityThere { leases.drainedSince = [:] }
+        if !context.isMajorityOnline { leases.drainedSince = [:] }
         // The last answer may be out of date, or belong to another controller set.
         if isStoreSilent(at: now) || snapshot.controllerSet.version != self.snapshot.controllerSet.version {
             leases.grantsEnded = [:]
@@ -38,47 +38,47 @@ extension Monitoring {
         leases.noteDrains(in: cluster, at: now.instant)
         for application in snapshot.applications.keys.sorted() {
             guard let newer = snapshot.applications[application] else { continue }
-            addKeeperIfMissing(of: application, newer)
-            leases.keepers[application]?.adopt(snapshot.controllerSet)
-            inform(keeperOf: application, .boardChanged(newer))
+            addGrantorIfMissing(of: application, newer)
+            leases.grantors[application]?.adopt(snapshot.controllerSet)
+            inform(grantorOf: application, .boardChanged(newer))
         }
-        agreeOrNot()
+        updateAgreement()
         announceEndOfOldGrants()
     }
 
-    private mutating func addKeeperIfMissing(of application: ApplicationID, _ snapshot: ApplicationSnapshot) {
-        guard leases.keepers[application] == nil else { return }
-        leases.keepers[application] = LeaseGrantor(
+    private mutating func addGrantorIfMissing(of application: ApplicationID, _ snapshot: ApplicationSnapshot) {
+        guard leases.grantors[application] == nil else { return }
+        leases.grantors[application] = LeaseGrantor(
             application: application,
             registration: context.registration,
             snapshot: snapshot,
             at: context.startedAt
         )
-        inform(keeperOf: application, .drainsChanged(cluster.drained))
+        inform(grantorOf: application, .drainsChanged(cluster.drained))
         refreshHold(of: application)
         if let plan = cluster.applications[application]?.plan { refreshGuarding(by: plan) }
     }
 
-    /// A new plan: other lease terms perhaps, and what was seen under the old one proves nothing.
-    mutating func takeUp(_ plan: Plan) {
+    /// A new plan may change the lease terms, and invalidates the evidence gathered under the old one.
+    mutating func adoptPlan(_ plan: Plan) {
         refreshGuarding(by: plan)
         refreshHold(of: plan.application)
         guard let position = cluster.applications[plan.application]?.planPosition else { return }
         let assignment = cluster.assignmentVersion(at: position)
         agents.forgetChecks(of: plan, before: assignment)
-        verdicts.loseSight(of: plan.application, at: now.instant)
+        verdicts.invalidateEvidence(of: plan.application, at: now.instant)
     }
 
-    /// Every keeper grants nothing up to the held epoch.
+    /// No grantor grants anything up to the held epoch.
     private mutating func refreshHold(of application: ApplicationID) {
-        inform(keeperOf: application, .holdChanged(cluster.applications[application]?.heldEpoch ?? 0))
+        inform(grantorOf: application, .holdChanged(cluster.applications[application]?.heldEpoch ?? 0))
     }
 
     mutating func takeOverDrains() {
         agents.note(cluster.agents)
         leases.noteDrains(in: cluster, at: now.instant)
         let drained = cluster.drained
-        for application in leases.keepers.keys { inform(keeperOf: application, .drainsChanged(drained)) }
+        for application in leases.grantors.keys { inform(grantorOf: application, .drainsChanged(drained)) }
     }
 
     private mutating func refreshGuarding(by plan: Plan) {
@@ -87,15 +87,15 @@ extension Monitoring {
             case .lease: .leases(plan.detection.lease, handOver: plan.detection.handOver)
             case .none: .nothing
             }
-        inform(keeperOf: plan.application, .guardingChanged(guarding))
+        inform(grantorOf: plan.application, .guardingChanged(guarding))
     }
 
-    mutating func inform(keeperOf application: ApplicationID, _ event: LeaseGrantor.Event) {
-        let effects = leases.keepers.change(application) { $0.handle(event, at: context.now.instant) } ?? []
+    mutating func inform(grantorOf application: ApplicationID, _ event: LeaseGrantor.Event) {
+        let effects = leases.grantors.change(application) { $0.handle(event, at: context.now.instant) } ?? []
         carryOut(effects, of: application)
     }
 
-    /// The answer of the application's keeper to a guardian; `nil` for an agent that guards nothing of it.
+    /// The answer of the application's grantor to a lease holder; `nil` for an agent that guards nothing of it.
     mutating func answer(
         _ report: AgentReport,
         of agent: AgentView,
@@ -104,40 +104,40 @@ extension Monitoring {
         guard let lease = report.leases.first(where: { $0.application == application }),
             let plan = cluster.applications[application]?.plan
         else { return nil }
-        let guardian = ReportingLeaseHolder(
+        let leaseHolder = ReportingLeaseHolder(
             process: AgentProcess(agent: agent.id, process: report.process),
             region: agent.region,
             report: report.number,
             lease: lease,
             hasSoundFence: agent.hasSoundFence(for: plan) && !agent.isDrained
         )
-        let answered = leases.keepers.change(application) { $0.answer(to: guardian, at: context.now.instant) }
+        let answered = leases.grantors.change(application) { $0.answer(to: leaseHolder, at: context.now.instant) }
         guard case (var answer, let effects)? = answered else { return nil }
         if !answer.assignment.isActivated, answer.assignment.region == agent.region,
             let state = cluster.applications[application]
         {
             answer.awaitedPromotions = cluster.awaitedPromotions(of: state, under: answer.assignment)
         }
-        // The others still count on no such grant: the next look corrects that.
+        // Other controllers still assume that no such grant exists; the next review publishes the correction.
         if answer.grant != nil, verdicts.published?.withoutGrant?.contains(application) ?? false {
-            lookAgain()
+            scheduleReview()
         }
         carryOut(effects, of: application)
         return answer
     }
 
-    /// An order to be woken needs no timer: it only brings the next look forward.
+    /// A `wake` effect needs no timer: it only brings the next review forward.
     private mutating func carryOut(_ effects: [LeaseGrantor.Effect], of application: ApplicationID) {
         for effect in effects {
             switch effect {
             case .cast, .withdraw, .raiseTerms: emitNow(.lease(application, effect))
-            case .wake(let instant): context.lookAgain(at: instant)
+            case .wake(let instant): context.scheduleReview(at: instant)
             }
         }
     }
 
-    /// Drops the outgoing set when a majority of it has recorded that its old grants have ended. The board may be older than the
-    /// journal; a change that is journalled is not repeated.
+    /// Drops the outgoing set when a majority of it has recorded that its old grants have ended. The snapshot may be
+    /// older than the journal; a change that is journalled is not repeated.
     mutating func completeSetChange() {
         guard let outgoing = snapshot.controllerSet.outgoing,
             context.journalledSetVersion <= snapshot.controllerSet.version,
@@ -151,7 +151,8 @@ extension Monitoring {
         record(.controllers(.setChanged(set, by: nil, reason: reason)))
     }
 
-    /// Says to the store, again until the board shows it, that nothing is alive that was granted under the outgoing set alone.
+    /// Records in the store that all grants under the outgoing set alone have expired, retrying until the snapshot
+    /// shows it.
     mutating func announceEndOfOldGrants() {
         let set = snapshot.controllerSet
         guard let outgoing = set.outgoing, outgoing.contains(settings.id),
@@ -163,14 +164,15 @@ extension Monitoring {
         emitNow(.recordOldGrantsEnded(before: set.version))
     }
 
-    /// Long enough for the store to answer and the board to show it.
+    /// Long enough for the store to answer and the snapshot to show it.
     private static var announcementPause: Duration { .seconds(1) }
 
-    /// Says to every keeper whether this controller wants the epoch to end, by its own evidence or on a person's word.
-    mutating func agreeOrNot() {
-        for application in leases.keepers.keys {
+    /// Tells every grantor whether this controller agrees to end the epoch, on its own evidence or at an operator's
+    /// request.
+    mutating func updateAgreement() {
+        for application in leases.grantors.keys {
             guard let proposal = snapshot.applications[application]?.openProposal else { continue }
-            inform(keeperOf: application, .agreed(proposal.number, agrees(to: proposal)))
+            inform(grantorOf: application, .agreed(proposal.number, agrees(to: proposal)))
         }
     }
 
@@ -202,38 +204,38 @@ extension Monitoring {
     }
 }
 
-// A planned stop, and what the next process does with the grants that were left
-// (safety contract, 3.1 "Availability of leases").
+// Graceful shutdown, and how the next process handles the hand-over grants (safety contract, 3.1 "Availability of
+// leases").
 extension Monitoring {
-    /// From now on this process grants nothing but its last grants, and those when they are stored.
+    /// From now on this process issues only its hand-over grants, and only once they are stored.
     mutating func beginToStop() {
-        var entries = leftOfOthers
+        var entries = inheritedGrantsWithoutGrantor
         let connected = Set(agents.values.compactMap(\.connectedProcess))
-        for application in leases.keepers.keys {
-            entries += leases.keepers[application]?.beginHandOver(to: connected, at: context.now.instant) ?? []
+        for application in leases.grantors.keys {
+            entries += leases.grantors[application]?.beginHandOver(to: connected, at: context.now.instant) ?? []
         }
         leases.handOver = .stopping
         if isPlanted(.handsOverBeforeItIsStored) { giveHandOver() }
         emitNow(.leave(HandOver(entries)))
     }
 
-    /// Last grants of earlier processes for applications that have no keeper yet.
-    private var leftOfOthers: [HandOver.Entry] {
+    /// Hand-over grants of earlier processes for applications that have no grantor yet.
+    private var inheritedGrantsWithoutGrantor: [HandOver.Entry] {
         guard case .inherited(let left, _) = leases.handOver else { return [] }
-        return left.entries.filter { leases.keepers[$0.application] == nil }
+        return left.entries.filter { leases.grantors[$0.application] == nil }
     }
 
-    mutating func noteLeft(isStored: Bool) {
+    mutating func noteHandOverStored(isStored: Bool) {
         guard leases.handOver == .stopping else { return }
         guard isStored else { return leases.handOver = .given([], at: now.instant) }
         giveHandOver()
     }
 
     private mutating func giveHandOver() {
-        var guardians: Set<AgentID> = []
-        for application in leases.keepers.keys {
-            for (entry, answer) in leases.keepers[application]?.giveHandOver(at: context.now.instant) ?? [] {
-                guardians.insert(entry.guardian.agent)
+        var leaseHolders: Set<AgentID> = []
+        for application in leases.grantors.keys {
+            for (entry, answer) in leases.grantors[application]?.giveHandOver(at: context.now.instant) ?? [] {
+                leaseHolders.insert(entry.guardian.agent)
                 let ack = ReportAck(
                     process: entry.guardian.process,
                     number: entry.report,
@@ -244,25 +246,26 @@ extension Monitoring {
                 emitNow(.send(.ack(ack), to: entry.guardian.agent))
             }
         }
-        leases.handOver = .given(guardians, at: now.instant)
+        leases.handOver = .given(leaseHolders, at: now.instant)
     }
 
-    /// Removes the last grants from the store when all of them have expired; repeated until the store confirms it.
-    mutating func forgetWhatWasLeft() {
+    /// Removes the hand-over grants from the store when all of them have expired; repeated until the store confirms it.
+    mutating func forgetInheritedGrants() {
         guard case .inherited(let left, let askedAt) = leases.handOver,
             askedAt.map({ now.instant >= $0 + Self.reaskPause }) ?? true,
-            leases.keepers.values.allSatisfy({ $0.leftAlive(at: now.instant).isEmpty }),
-            snapshot.applications.keys.allSatisfy({ leases.keepers[$0] != nil })
+            leases.grantors.values.allSatisfy({ $0.validInheritedGrants(at: now.instant).isEmpty }),
+            snapshot.applications.keys.allSatisfy({ leases.grantors[$0] != nil })
         else { return }
         leases.handOver = .inherited(left, askedAt: now.instant)
         emitNow(.forget(left, of: settings.id))
     }
 
-    /// The leader does the same for controllers that are offline: at their start they could not tell how long they were.
+    /// The leader does the same for offline controllers, which at startup could not tell how long they were down.
     mutating func forgetExpiredLastGrants() {
         guard isLeader, now.instant >= leases.forgetAgainAt else { return }
-        // One that is online waits as it has learned at its start, and proposals allow for that by the board.
-        for (controller, handOver) in leases.expiry.expired(at: now.instant) where !context.isThere(controller) {
+        // An online controller waits for the time that it learned at startup, and proposals allow for that from the
+        // snapshot.
+        for (controller, handOver) in leases.expiry.expired(at: now.instant) where !context.isOnline(controller) {
             leases.forgetAgainAt = now.instant + Self.reaskPause
             emitNow(.forget(handOver, of: controller))
         }
@@ -275,17 +278,17 @@ extension Monitoring {
     /// Long enough for the store to answer.
     private static var reaskPause: Duration { .seconds(5) }
 
-    /// Whether this process may end, as far as its guardians are concerned: each has sent a report since it was given its last
-    /// grant, so that its connection was alive, or is not connected.
+    /// Whether this process may exit: each lease holder is disconnected, or has reported since it was sent its
+    /// hand-over grant, which shows that its connection was alive.
     var isHandedOver: Bool {
-        guard case .given(let guardians, let at) = leases.handOver else { return false }
-        return guardians.allSatisfy { guardian in
-            guard let agent = agents[guardian], agent.isConnected else { return true }
+        guard case .given(let leaseHolders, let at) = leases.handOver else { return false }
+        return leaseHolders.allSatisfy { leaseHolder in
+            guard let agent = agents[leaseHolder], agent.isConnected else { return true }
             return agent.heardAt > at
         }
     }
 
-    /// The guardians that would lose their lease at the end of this process, if it left no last grants: one line each.
+    /// The lease holders that would lose their lease if this process exited without hand-over grants, one line each.
     var needed: [String] {
         guard snapshot.controllerSet.everyone != [settings.id] else { return [] }
         return holders.compactMap { agent, lease in
@@ -299,10 +302,10 @@ extension Monitoring {
     func missingToBeReady(at now: Moment) -> [String] {
         guard snapshot.controllerSet.includes(settings.id) else { return [] }
         if isStoreSilent(at: now) { return ["the coordination store does not answer"] }
-        return absentGuardians(at: now.instant)
+        return absentLeaseHolders(at: now.instant)
             + holders.compactMap { agent, lease in
-                if let keeper = leases.keepers[lease.application], let process = agent.connectedProcess,
-                    keeper.holdsOwnGrant(process, lease)
+                if let grantor = leases.grantors[lease.application], let process = agent.connectedProcess,
+                    grantor.holdsOwnGrant(process, lease)
                 {
                     return nil
                 }
@@ -311,17 +314,17 @@ extension Monitoring {
     }
 
     /// Agents of an active region that have not connected yet; after a while they no longer count.
-    private func absentGuardians(at now: Instant) -> [String] {
+    private func absentLeaseHolders(at now: Instant) -> [String] {
         guard now < context.startedAt + Self.longestArrival else { return [] }
         let active = Set(cluster.applications.values.map(\.assignment.region))
         return agents.values.filter { active.contains($0.region) && !$0.isDrained && !$0.hasReported }
             .map { "\($0.id) has not reported yet" }
     }
 
-    /// An agent that lives connects again within its longest pause.
+    /// A live agent reconnects within its maximum backoff.
     private static var longestArrival: Duration { .seconds(10) }
 
-    /// The connected guardians of the active regions that may write, with their leases.
+    /// The connected lease holders of the active regions that may write, with their leases.
     private var holders: [(AgentView, LeaseReport)] {
         agents.values.filter(\.isConnected).flatMap { agent in
             (agent.report?.leases ?? []).compactMap { lease in
@@ -334,34 +337,37 @@ extension Monitoring {
     }
 }
 
-/// How far a controller process is with the last grants that controllers leave to guardians at a planned stop.
+/// The state of a controller process's hand-over grants, the extended grants issued at graceful shutdown.
 enum HandOverState: Hashable, Sendable {
     /// Nothing is stored. Goes to `stopping`.
     case nothing
-    /// Processes before have left this, and it is not known to have ended, or the store has not forgotten it yet: when it was
-    /// last asked to. Goes to `nothing` or `stopping`.
+    /// Earlier processes left these grants, and they may be valid or are not yet deleted from the store. `askedAt` is
+    /// the last deletion request. Goes to `nothing` or `stopping`.
     case inherited(HandOver, askedAt: Instant?)
-    /// This process grants no more; its last grants are on their way to the store. Goes to `given`.
+    /// This process grants no more; its hand-over grants are on their way to the store. Goes to `given`.
     case stopping
-    /// Its last grants were given to these guardians at that time. The set is empty if they could not be stored.
+    /// Its hand-over grants were given to these lease holders at that time. The set is empty if they could not be
+    /// stored.
     case given(Set<AgentID>, at: Instant)
 }
 
-// When an application's writes have ended: they need leases, those need grants of a majority, and each controller publishes which
-// applications have no valid grant of its own. If log positions are known, the possible loss stops growing then.
+// When an application's writes ended. Writes need leases, leases need grants from a majority, and each controller
+// publishes the applications for which it has no valid grant. If WAL positions are known, the possible loss stops
+// growing then.
 extension Monitoring {
-    /// The applications for which no guardian can write by leave of this controller.
+    /// The applications for which no lease holder can write under a grant of this controller.
     func applicationsWithoutGrant(at now: Instant) -> [ApplicationID] {
-        leases.keepers.compactMap { application, keeper in
-            keeper.grantsEnd.map { $0 <= now } ?? false ? application : nil
+        leases.grantors.compactMap { application, grantor in
+            grantor.grantsEnd.map { $0 <= now } ?? false ? application : nil
         }
     }
 
-    /// Whether nothing is alive that this controller, or a process of it before, granted under an earlier controller set.
+    /// Whether all grants under earlier controller sets have expired, including those of this controller's earlier
+    /// processes.
     fileprivate func grantsNothing(before version: ControllerSetVersion, at now: Instant) -> Bool {
         if isPlanted(.oldGrantsEndAtOnce) { return true }
         let start = context.startedAt + context.registration.longestTerms.longestHold
-        return start <= now && leases.keepers.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
+        return start <= now && leases.grantors.values.allSatisfy { $0.grantsNothing(before: version, at: now) }
     }
 
     /// The time after which no write was possible, fences included; `nil` while writes may still be possible.
@@ -371,9 +377,10 @@ extension Monitoring {
 }
 
 extension ControllerSetDescription {
-    /// When writes ended, if these controllers have had no grant alive since then; `nil` while the others may still grant a lease.
+    /// When writes ended, given since when these controllers have had no valid grant; `nil` while the others may still
+    /// grant a lease.
     func writesEnded(after grantsEnded: [ControllerID: Instant]) -> Instant? {
-        // While the set changes, a guardian may still count by the old set alone (safety contract, 3.1 rule 7).
+        // While the set changes, a lease holder may still count by the old set alone (safety contract, 3.1 rule 7).
         guard outgoing == nil else { return nil }
         let ended = grantsEnded.values.sorted()
         let enough = members.count - majority + 1

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// What is known: agents, verdicts, grants, votes and the quorum. Every controller watches, whether it leads or not.
+/// The layer that tracks agents, verdicts, grants, votes and the quorum. It runs on every controller, leader or not.
 struct Monitoring: Layer {
     enum Event {
         case boardChanged(CoordinationSnapshot)
@@ -27,20 +27,20 @@ struct Monitoring: Layer {
         case rotaRead(ApplicationID, Rota, Turn?, failure: DeliveryFailure?)
         /// With the acknowledgements that are published beside the verdicts.
         case ticked(publishing: [LinkAcknowledgement])
-        /// A tick of which nothing can come. While this controller hears too little, it excuses the silence of its agents.
+        /// A tick whose review is skipped. While this controller is isolated, it excuses the silence of its agents.
         case idled(excusesSilence: Bool)
         /// The leader begins to decide.
         case decisionsBegan
-        /// It is the turn of this verdict to be recorded.
+        /// The leader records the verdict on this region, if it has changed.
         case verdictIsDue(JudgedPair)
-        /// The leader has looked at everything else.
+        /// The leader has finished the rest of its review.
         case lookEnded
     }
 
-    /// What it has found that concerns another room.
+    /// A finding that concerns another layer.
     enum Finding {
         case agentGreeted(AgentID)
-        /// They have the certificate of this one agent.
+        /// Two hosts use this agent's certificate.
         case twoHosts(AgentID)
         case firstReport(AgentID)
         case fencesFoundOpen(AgentID, before: AgentReport?)
@@ -83,17 +83,17 @@ struct Monitoring: Layer {
         case .followed(let records): follow(records)
         // While the journal was read, more records may have come, or this controller may have become leader.
         case .refolded(let newer): if !isLeader, newer.position > cluster.position { adopt(newer) }
-        case .planApplied(let plan): takeUp(plan)
+        case .planApplied(let plan): adoptPlan(plan)
         case .drainsChanged: takeOverDrains()
         case .agentConnected(let agent, let region): connect(agent, of: region)
         case .agentDisconnected(let agent): agents.disconnect(agent)
         case .agentSaid(let agent, let region, let message): return hear(message, from: agent, of: region)
-        case .leaseStoreAnswered(let application, let answer): inform(keeperOf: application, answer)
+        case .leaseStoreAnswered(let application, let answer): inform(grantorOf: application, answer)
         case .storeAnswered(let age): quorumWatch.noteAnswer(at: now.instant - age)
         case .storeFailed(let reason): quorumWatch.noteFailure(reason)
         case .storeProbed(let probe): health.note(probe)
         case .stopOrdered: beginToStop()
-        case .left(let isStored): noteLeft(isStored: isStored)
+        case .left(let isStored): noteHandOverStored(isStored: isStored)
         case .forgotten: noteForgotten()
         case .dnsClockMeasured(let task, let reading): noteClock(reading, of: task)
         case .dnsNeighboursSeen(let task, let neighbours): return noteNeighbours(neighbours, of: task)
@@ -104,33 +104,33 @@ struct Monitoring: Layer {
         case .ticked(let acknowledgements): return review(publishing: acknowledgements)
         case .idled(let excusesSilence):
             if excusesSilence { agents.excuseSilence(at: now.instant) }
-            verdicts.noteNothingNew(at: now.instant)
+            verdicts.noteJudged(at: now.instant)
         case .decisionsBegan: completeSetChange()
         case .verdictIsDue(let pair): return recordVerdict(on: pair)
-        case .lookEnded: enrolNewcomers()
+        case .lookEnded: enrolNewAgents()
         }
         return []
     }
 
     private mutating func review(publishing acknowledgements: [LinkAcknowledgement]) -> [Finding] {
-        tryWhatFailoversNeed()
+        probeDependencies()
         noteProgressOfJournal()
         judge(publishing: acknowledgements)
-        for application in leases.keepers.keys { inform(keeperOf: application, .woken) }
-        agreeOrNot()
+        for application in leases.grantors.keys { inform(grantorOf: application, .woken) }
+        updateAgreement()
         announceEndOfOldGrants()
-        forgetWhatWasLeft()
+        forgetInheritedGrants()
         forgetExpiredLastGrants()
         return watchQuorum()
     }
 
-    /// When time alone may next let a review come to something; now, while other controllers or the store are waited for.
+    /// When the next review is due without any event; now, while waiting for other controllers or the store.
     var nextDue: Instant {
         let isChanging =
             snapshot.controllerSet.outgoing != nil || snapshot.applications.values.contains { $0.openProposal != nil }
-        guard !isChanging, quorumWatch.trouble == nil, leases.handOver == .nothing else { return now.instant }
-        let pulses = agents.dues(after: silences, from: now.instant, until: latestDue)
-        return first(of: pulses + verdictDues + quorumDues + healthDues + needs.dues + leases.dues)
+        guard !isChanging, quorumWatch.problem == nil, leases.handOver == .nothing else { return now.instant }
+        let livenessDues = agents.dues(after: silences, from: now.instant, until: latestDue)
+        return first(of: livenessDues + verdictDues + quorumDues + healthDues + needs.dues + leases.dues)
     }
 
     // MARK: The journal
@@ -153,7 +153,7 @@ struct Monitoring: Layer {
         assignments.forget()
         takeOverDrains()
         for application in cluster.applicationsByPriority {
-            if let plan = cluster.applications[application]?.plan { takeUp(plan) }
+            if let plan = cluster.applications[application]?.plan { adoptPlan(plan) }
         }
     }
 
@@ -162,7 +162,7 @@ struct Monitoring: Layer {
             // The missed records are in the journal; without them the state would differ from the leader's.
             guard record.position == cluster.position.next else { return emitNow(.refold) }
             context.follow(record)
-            if case .plan(.applied(_, let plan, _, _, _)) = record.event { takeUp(plan) }
+            if case .plan(.applied(_, let plan, _, _, _)) = record.event { adoptPlan(plan) }
         }
         takeOverDrains()
     }

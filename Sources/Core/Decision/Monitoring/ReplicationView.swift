@@ -3,37 +3,37 @@ import Domain
 /// The last report of one agent on the databases of its region, check by check. A failing check makes it older, not unknown
 /// (failure F8).
 struct ReplicationView: Hashable, Sendable {
-    /// Which database; the same check looks at both sides of it.
+    /// Identifies a database. The same check samples both its primary and its standbys.
     struct Gauge: Hashable, Sendable {
         var application: ApplicationID
         var check: CheckID
     }
 
-    /// By what standbys know themselves.
+    /// The lag as standbys measure it themselves.
     private(set) var lags: [Gauge: LagSample] = [:]
-    /// By what backups would bring back.
+    /// The loss if the database were restored from backups.
     private(set) var restorable: [Gauge: LagSample] = [:]
-    /// Up to where standbys have received the log of their source.
+    /// The WAL positions that standbys have received from their source.
     private(set) var received: [Gauge: ReceivedLog] = [:]
-    /// Where the logs of servers that take writes were known to end.
+    /// The known WAL end positions of servers that take writes.
     private(set) var sources: [Gauge: SourceSamples] = [:]
-    /// When the first of those was heard, on the present timeline.
+    /// When the first of those was heard, on the current timeline.
     private(set) var sourcesSince: [Gauge: Instant] = [:]
-    /// The logs of databases that followed no other server when they were last seen.
+    /// The WAL positions of databases that were not standbys when last seen.
     private(set) var primaries: [Gauge: PrimaryLog] = [:]
 
     /// How servers were set up when they last took writes.
     private(set) var writers: [Gauge: WriterSettings] = [:]
 
     /// The agent process that reported each gauge last.
-    private var tellers: [Gauge: ProcessNumber] = [:]
+    private var reporters: [Gauge: ProcessNumber] = [:]
 
-    /// Takes in a check of a report, with the times when it was heard and, if known, after which it was sent.
+    /// Records one check of a report, with its arrival time and, if known, a lower bound on its send time.
     mutating func take(_ check: CheckReport, by process: ProcessNumber, heardAt: Instant, sentAfter: Instant?) {
         let gauge = Gauge(application: check.application, check: check.check)
-        // Its file may name another database than that of the earlier process. A look that found none proves nothing about either.
-        let hasLooked = check.latest.outcome != .failed || !check.latest.figures.isEmpty
-        let isNew = hasLooked && tellers.updateValue(process, forKey: gauge) != process
+        // A new process may be configured with another database. A probe that reached none proves nothing about either.
+        let hasSampled = check.latest.outcome != .failed || !check.latest.figures.isEmpty
+        let isNew = hasSampled && reporters.updateValue(process, forKey: gauge) != process
         if isNew { (lags[gauge], restorable[gauge], received[gauge]) = (nil, nil, nil) }
         let (latest, timeline) = (check.latest, check.latest.figure(.timeline).map { Int($0) })
         if let lag = LagSample(latest, .lag, takenAt: heardAt - check.age) { lags[gauge] = lag }
@@ -69,18 +69,18 @@ struct ReplicationView: Hashable, Sendable {
     }
 
     /// Whether it has ever reported a standby there.
-    func tells(of gauge: Gauge) -> Bool {
+    func hasReportedStandby(of gauge: Gauge) -> Bool {
         lags[gauge] != nil || received[gauge] != nil || restorable[gauge] != nil
     }
 
     /// Removes results that only an earlier process of the agent had. Sources are kept.
-    mutating func forget(toldBefore process: ProcessNumber) {
-        for (gauge, teller) in tellers where teller != process {
+    mutating func forget(reportedBefore process: ProcessNumber) {
+        for (gauge, reporter) in reporters where reporter != process {
             (lags[gauge], restorable[gauge], received[gauge], primaries[gauge]) = (nil, nil, nil, nil)
         }
     }
 
-    /// A standby is looked at again in a moment. A source that is lost is not, and its log has the same places under any plan.
+    /// Standbys are sampled again shortly. A lost source is not, and its WAL positions are the same under any plan.
     mutating func forgetStandbys(of application: ApplicationID) {
         lags = lags.filter { $0.key.application != application }
         received = received.filter { $0.key.application != application }
@@ -106,7 +106,7 @@ struct LagSample: Hashable, Sendable {
     private static let longest = 1e9
 }
 
-/// The log of a database that follows no other server, as it was last seen.
+/// The last seen WAL position of a database that is not a standby.
 struct PrimaryLog: Hashable, Sendable {
     var end: LogPosition
     var timeline: Int?
@@ -130,13 +130,13 @@ struct PrimaryLog: Hashable, Sendable {
     }
 }
 
-/// How much of its source's log a standby had at one moment.
+/// How much of its source's WAL a standby had at one moment.
 struct ReceivedLog: Hashable, Sendable {
     var position: LogPosition
     var timeline: Int?
     var takenAt: Instant
-    /// Its latest positions with the times when each was first seen, the present one last. Standbys are sampled at different moments,
-    /// so their latest positions alone do not tell which one has more.
+    /// Its latest positions with the times when each was first seen, the current one last. Standbys are sampled at
+    /// different moments, so their latest positions alone do not tell which one has more.
     private var history: [Mark]
 
     private struct Mark: Hashable, Sendable {
@@ -183,19 +183,19 @@ extension AgentView {
     }
 }
 
-/// A standby that gets nothing from the active region.
+/// A standby that receives no WAL from the active region.
 struct StoppedStandby {
     var region: RegionID
     var check: CheckID
     var since: Instant
-    /// What its agent has found out.
+    /// The cause that its agent reports.
     var cause: String
 }
 
 extension Monitoring {
     func stoppedStandbys(of state: ApplicationState, at now: Instant) -> [StoppedStandby] {
         let agents = agents(of: state.plan).filter {
-            $0.isTroubled && !$0.stoppedSince.isEmpty && $0.region != state.assignment.region && $0.isExpected(at: now)
+            $0.hasFault && !$0.stoppedSince.isEmpty && $0.region != state.assignment.region && $0.isExpected(at: now)
                 && $0.isHeard(within: state.plan.detection.silenceAfter, at: now)
         }
         return agents.flatMap { agent in

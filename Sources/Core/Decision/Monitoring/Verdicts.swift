@@ -1,33 +1,33 @@
 import Domain
 
-/// What this controller thinks of the regions, and the others with it.
+/// This controller's verdicts on regions, and their agreement with those of its peers.
 struct Verdicts: Sendable {
     fileprivate(set) var judges: SortedDictionary<JudgedPair, RegionJudge> = [:]
     /// Since when the controllers' verdicts on a region have been split.
     fileprivate(set) var splits: [JudgedPair: Instant] = [:]
-    /// When regions were last judged, whether or not there was anything new to look at.
+    /// When regions were last judged, whether or not the evidence had changed.
     private(set) var judgedAt = Instant.boot
     /// The last publication; `nil` before the first.
     fileprivate(set) var published: Publication?
     fileprivate(set) var publishedAt = Instant.boot
 
-    /// An agent that was silent for this long may count as missing: that it is heard again is news.
+    /// After this much silence an agent may count as missing, so its next report triggers a review.
     fileprivate(set) var shortestSilence = Duration.zero
-    /// Since when the checks of each application's present plan are awaited.
+    /// Since when the checks of each application's current plan are awaited.
     private(set) var plansSince: [ApplicationID: Instant] = [:]
 
-    mutating func noteNothingNew(at now: Instant) { judgedAt = now }
+    mutating func noteJudged(at now: Instant) { judgedAt = now }
 
     /// What was seen under another plan proves nothing.
-    mutating func loseSight(of application: ApplicationID, at now: Instant) {
+    mutating func invalidateEvidence(of application: ApplicationID, at now: Instant) {
         plansSince[application] = now
-        judges.changeAll { pair, judge in if pair.application == application { judge.loseSight() } }
+        judges.changeAll { pair, judge in if pair.application == application { judge.invalidateEvidence() } }
     }
 
     mutating func stopLeading() { splits = [:] }
 }
 
-/// A region as one application needs it.
+/// A region, judged for one application.
 struct JudgedPair: Hashable, Comparable {
     var application: ApplicationID
     var region: RegionID
@@ -51,26 +51,26 @@ extension Monitoring {
         verdicts.shortestSilence = shortestSilence
         excuseSilence()
         self.agents.chooseObservers(silentFor: observerPatience, at: now.instant)
-        verdicts.noteNothingNew(at: now.instant)
+        verdicts.noteJudged(at: now.instant)
         var known: [Witnesses: [AgentView]] = [:]
         for state in cluster.applications.values {
             let witnesses = Witnesses(regions: state.plan.regions.map(\.id), silence: state.plan.detection.silenceAfter)
             let agents = known[witnesses] ?? self.agents(witnesses)
             known[witnesses] = agents
-            let picture = Picture(of: state, in: cluster, agents: agents, at: now.instant)
-            for region in state.plan.regions { judge(region.id, for: state, by: agents, picture) }
+            let evidenceSummary = EvidenceSummary(of: state, in: cluster, agents: agents, at: now.instant)
+            for region in state.plan.regions { judge(region.id, for: state, by: agents, evidenceSummary) }
         }
         publish(acknowledgements)
         noteEndedGrants()
     }
 
-    /// On whom the verdicts for a plan rest; the same for many plans.
+    /// Selects the agents whose reports decide a plan's verdicts; many plans share one.
     private struct Witnesses: Hashable {
         var regions: [RegionID]
         var silence: Duration
     }
 
-    /// Of all agents in other regions it only counts that one is heard: then reports cross a border.
+    /// Outside the plan's regions, one reporting agent is enough: it shows that reports cross regions.
     private func agents(_ witnesses: Witnesses) -> [AgentView] {
         let outsider = agents.first(outside: witnesses.regions) {
             $0.isHeard(within: witnesses.silence, at: now.instant)
@@ -83,28 +83,29 @@ extension Monitoring {
     private mutating func excuseSilence() {
         guard excusesSilence(at: now.instant) else { return }
         agents.excuseSilence(at: now.instant)
-        verdicts.judges.changeAll { _, judge in judge.loseSight() }
+        verdicts.judges.changeAll { _, judge in judge.invalidateEvidence() }
     }
 
     private mutating func judge(
         _ region: RegionID,
         for state: ApplicationState,
         by agents: [AgentView],
-        _ picture: Picture
+        _ evidenceSummary: EvidenceSummary
     ) {
         let pair = JudgedPair(application: state.plan.application, region: region)
         let (home, now) = (settings.region, now)
         verdicts.judges[pair, default: RegionJudge(standing: state.verdicts[region])].judge(
-            picture,
+            evidenceSummary,
             agents: agents,
             at: now.instant,
             JudgedRegion(region, of: state, controllerRegion: home)
         )
     }
 
-    /// Publishes this controller's verdicts, and for which applications none of its grants is alive. A controller that
-    /// hears only agents of its own region, or none, has no verdicts (safety contract, 3.3). What the board does not
-    /// show is published again: the store may not have taken it, or may have lost sight of this controller for a while.
+    /// Publishes this controller's verdicts, and for which applications none of its grants is valid. A controller that
+    /// hears only agents of its own region, or none, has no verdicts (safety contract, 3.3). What the snapshot does not
+    /// show is published again: the store may not have taken it, or may have lost contact with this controller for a
+    /// while.
     private mutating func publish(_ acknowledgements: [LinkAcknowledgement]) {
         var publication = verdicts.published ?? Publication(number: 0, opinions: [], instance: settings.instance)
         publication.opinions = isBlind(at: now.instant) ? [] : standingOpinions
@@ -113,7 +114,7 @@ extension Monitoring {
         publication.health = healthToPublish
         publication.acknowledgements = acknowledgements.isEmpty ? nil : acknowledgements
         let isShown = snapshot.publications[settings.id] == publication
-        let isAwaited = now.instant - verdicts.publishedAt < Self.boardIsLateBy
+        let isAwaited = now.instant - verdicts.publishedAt < Self.maxSnapshotLag
         guard publication != verdicts.published || !isShown && !isAwaited else { return }
         publication.number += 1
         verdicts.published = publication
@@ -121,8 +122,8 @@ extension Monitoring {
         emitNow(.publish(publication))
     }
 
-    /// Until then a board may be older than what was published.
-    private static let boardIsLateBy = Duration.seconds(1)
+    /// Until then a snapshot may be older than what was published.
+    private static let maxSnapshotLag = Duration.seconds(1)
 
     /// The leader writes the verdict of the cluster into the journal.
     mutating func recordVerdict(on pair: JudgedPair) -> [Finding] {
@@ -151,7 +152,7 @@ extension Monitoring {
         let before = cluster.applications[pair.application]?.verdicts[pair.region]
         let judge = verdicts.judges[pair]
         let evidence = reasons + (judge?.assessment?.evidence(at: verdicts.judgedAt) ?? [])
-        let since = verdict == .healthy ? nil : judge?.troubledSince.map { now.wall + (.zero - (now.instant - $0)) }
+        let since = verdict == .healthy ? nil : judge?.faultSince.map { now.wall + (.zero - (now.instant - $0)) }
         record(
             .failover(
                 .verdictTaken(
@@ -186,17 +187,18 @@ extension Monitoring {
         return snapshot.commonVerdict(on: region, of: application, under: state.planVersion)
     }
 
-    /// Whether its exposure means anything: the trouble of a region is reported separately, and standbys fall behind in it.
-    func isWell(_ state: ApplicationState) -> Bool {
+    /// Whether its exposure is meaningful: a region's fault is reported separately, and standbys fall behind during
+    /// one.
+    func isKnownHealthy(_ state: ApplicationState) -> Bool {
         standingVerdict(on: state.assignment.region, of: state.plan.application) == .healthy
             && !cluster.isBeingRecovered(state.plan.application)
     }
 
-    /// After how long the silence of an agent means something, by any plan.
+    /// The silence thresholds of all plans.
     var silences: Set<Duration> {
         let detections = cluster.applications.values.map(\.plan.detection)
         return Set(
-            detections.flatMap { [$0.silenceAfter, $0.toleratedGuardianSilence] } + [
+            detections.flatMap { [$0.silenceAfter, $0.toleratedLeaseHolderSilence] } + [
                 Detection().silenceAfter, unheardAfter,
             ]
         )
@@ -207,7 +209,7 @@ extension Monitoring {
     /// When time alone may make a verdict take effect, or the publication count as lost.
     var verdictDues: [Instant] {
         var dues =
-            snapshot.publications[settings.id] == verdicts.published ? [] : [verdicts.publishedAt + Self.boardIsLateBy]
+            snapshot.publications[settings.id] == verdicts.published ? [] : [verdicts.publishedAt + Self.maxSnapshotLag]
         for (pair, judge) in verdicts.judges {
             guard let detection = cluster.applications[pair.application]?.plan.detection else { continue }
             dues += judge.dues(by: detection)
@@ -228,7 +230,8 @@ extension Monitoring {
         }
     }
 
-    /// Whether it hears agents of its own region only, or none: then it cannot tell its own trouble from that of others.
+    /// Whether it hears only agents of its own region, or none. It then cannot tell its own isolation from a remote
+    /// failure.
     func isBlind(at now: Instant) -> Bool {
         let states = cluster.applications.values
         let silence = states.indices.map { states[$0].plan.detection.silenceAfter }.min() ?? Detection().silenceAfter
@@ -248,6 +251,6 @@ extension Trigger {
 
 extension Detection {
     /// By then the fence has closed, an agent that was restarted is back, and a region that has died is no longer healthy.
-    var toleratedGuardianSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
+    var toleratedLeaseHolderSilence: Duration { max(lease.longestHold, silenceAfter + confirm) + Self.patience }
     static let patience = Duration.seconds(15)
 }

@@ -36,10 +36,10 @@ extension Recovery {
         if redirect(proposal, state) { return }
         let denials = denials(of: proposal, state)
         if !denials.isEmpty {
-            guard context.hasHeardEverybody(state.plan.detection) else { return }
+            guard context.hasWaitedForReports(state.plan.detection) else { return }
             return close(proposal, denials.joined(separator: "; "))
         }
-        guard !stopMove(givingWayTo: proposal, state) else { return }
+        guard !stopMove(preemptedBy: proposal, state) else { return }
         let voters = snapshot.voters(for: proposal)
         let isVoted = snapshot.controllerSet.isMajority(where: voters.contains)
         votedAt[proposal.application] = isVoted ? votedAt[proposal.application] ?? now.instant : nil
@@ -61,7 +61,7 @@ extension Recovery {
         return true
     }
 
-    /// The gates are looked at again while a proposal is open, at the last just before the commit.
+    /// The gates are re-evaluated while a proposal is open, for the last time just before the commit.
     private func denials(of proposal: Proposal, _ state: ApplicationState) -> [String] {
         let intent = Intent(
             application: proposal.application,
@@ -113,8 +113,8 @@ extension Recovery {
         }
         record(.failover(.epochCommitted(proposal, planVersion: state.planVersion, votes: voters)))
         if proposal.cause.order == nil, loss != nil || state.plan.mayLoseWrites { notifyOfLoss(loss, by: proposal) }
-        tellOfEndedTrip(of: state, because: proposal.cause.summary)
-        endWhatGivesWay(in: proposal.application, to: proposal.epoch.next)
+        notifyOfEndedTrip(of: state, because: proposal.cause.summary)
+        endPreemptedExecution(in: proposal.application, to: proposal.epoch.next)
         let preparation = proposal.preparation.flatMap { cluster.executions[$0]?.state }
         if let preparation { scenario.runbook = scenario.runbook.takingOver(preparation) }
         start(
@@ -129,7 +129,7 @@ extension Recovery {
         )
     }
 
-    /// People who ordered a move were told before.
+    /// For automatic moves only: an operator who requested a move saw the loss beforehand.
     private mutating func notifyOfLoss(_ loss: LossEstimate?, by proposal: Proposal) {
         let subject = IncidentSubject.region(proposal.source, proposal.application)
         guard let incident = cluster.openIncident(about: subject) else { return }

@@ -1,7 +1,7 @@
 import Domain
 import Runbook
 
-/// What is done, by the leader: triggers, gates, proposals, executions, hooks, DNS and drills.
+/// The layer that acts, on the leader only: triggers, gates, proposals, executions, hooks, DNS and drills.
 struct Recovery: Layer {
     enum Event {
         case electionWon
@@ -13,7 +13,7 @@ struct Recovery: Layer {
         case stepInspected(HookKey, Execution.Inspection)
         case dnsSeen(DNSTask, DNSObservation, isAfterRepair: Bool)
         case dnsAdopted(RequestNumber, by: OperatorName, DNSAdoption, failure: String?)
-        /// The journal has the present verdicts: what may move is moved.
+        /// The journal has the current verdicts, so failovers and drills can be reviewed.
         case verdictsRecorded
         case leaderTicked
     }
@@ -36,8 +36,10 @@ struct Recovery: Layer {
 
     init(_ context: ControllerContext) { alerting = Alerting(context) }
 
-    mutating func tell(monitoring event: Monitoring.Event) -> [Monitoring.Finding] { alerting.tell(monitoring: event) }
-    mutating func tell(alerting event: Alerting.Event) { alerting.handle(event) }
+    mutating func dispatch(monitoring event: Monitoring.Event) -> [Monitoring.Finding] {
+        alerting.dispatch(monitoring: event)
+    }
+    mutating func dispatch(alerting event: Alerting.Event) { alerting.handle(event) }
 
     mutating func promisePostMortem(after recovery: ExecutionHeader) -> [String] {
         alerting.promisePostMortem(after: recovery)
@@ -46,7 +48,7 @@ struct Recovery: Layer {
     mutating func handle(_ event: Event) {
         switch event {
         case .electionWon:
-            endExecutionsOfEarlierLife()
+            endExecutionsFromBeforeRestore()
             for open in cluster.openExecutions where !isPlanted(.executionsAreNotResumed) { advance(open.id, .resumed) }
         // The next leader begins with what the journal has.
         case .leadershipLost:
@@ -54,13 +56,14 @@ struct Recovery: Layer {
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
             votedAt = [:]
         case .planReplaced(let before, let plan):
-            tellOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
+            notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
             forgetDNS(of: before.plan, replacedBy: plan)
         case .found(let finding): act(on: finding)
         case .stepEnded(let key, let result): advance(key.execution, .ended(key, result))
         case .stepInspected(let key, let inspection): advance(key.execution, .inspected(key, inspection))
-        case .dnsSeen(let task, let sight, let isAfterRepair): note(sight, of: task, isAfterRepair: isAfterRepair)
+        case .dnsSeen(let task, let observation, let isAfterRepair):
+            note(observation, of: task, isAfterRepair: isAfterRepair)
         case .dnsAdopted(let request, let name, let adoption, let failure):
             finish(adoption, for: request, by: name, failure: failure)
         case .verdictsRecorded:
@@ -86,15 +89,15 @@ struct Recovery: Layer {
     }
 
     private mutating func review() {
-        // It writes records that a member which waits for its upgrade could not read.
+        // This writes records that a member which is not upgraded yet could not read.
         if context.olderMember == nil { watchObstacles() }
         wakeExecutions()
         watchHooks()
         watchDNS()
-        thaw()
+        expireFreezes()
     }
 
-    /// When time alone may next let a review come to something; now, while wall clocks, votes or people are waited for.
+    /// When the next review is due without any event; now, while waiting for wall clocks, votes or operators.
     var nextDue: Instant {
         guard isLeader else { return latestDue }
         let waits = cluster.applications.values.contains { state in
@@ -108,8 +111,8 @@ struct Recovery: Layer {
         return first(of: steps + dnsWatch.dues + drillDues(at: now) + [obstacleWatch.dueAt])
     }
 
-    /// Ends freezes whose time is over.
-    private mutating func thaw() {
+    /// Lifts expired freezes.
+    private mutating func expireFreezes() {
         let scopes = [nil] + cluster.applications.keys.map(Optional.some)
         for scope in scopes {
             guard let freeze = cluster.storedFreeze(of: scope), !freeze.isInForce(at: now.wall) else {
@@ -120,7 +123,7 @@ struct Recovery: Layer {
     }
 }
 
-// All that a recovery may ask of ``Alerting``.
+// The calls that this layer may make into ``Alerting``.
 extension Recovery {
     mutating func raise(_ subject: IncidentSubject, _ title: String, details: [String], facts: [IncidentFact] = []) {
         alerting.raise(subject, title, details: details, facts: facts)

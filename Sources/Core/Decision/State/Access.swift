@@ -1,17 +1,17 @@
 import Domain
 import OperatorAPI
 
-/// Who may use the API, and which orders with a key were carried out.
+/// API tokens, and the idempotency keys of completed commands.
 package struct Access: Sendable {
-    /// By their digests. Those that have ended stay until they are removed, so that their holders learn what is wrong.
+    /// By digest. Expired tokens stay until they are removed, so that their holders get a precise error.
     private var tokens: [String: TokenView] = [:]
     /// The oldest first.
-    private var orders: [(key: IdempotencyKey, answer: String)] = []
+    private var completedCommands: [(key: IdempotencyKey, answer: String)] = []
 
     var allTokens: [TokenView] { tokens.values.sorted { $0.name < $1.name } }
 
-    func order(like key: IdempotencyKey) -> (key: IdempotencyKey, answer: String)? {
-        orders.last { $0.key.text == key.text && $0.key.by == key.by }
+    func completedCommand(like key: IdempotencyKey) -> (key: IdempotencyKey, answer: String)? {
+        completedCommands.last { $0.key.text == key.text && $0.key.by == key.by }
     }
 
     mutating func apply(_ event: AccessEvent, at time: Timestamp) {
@@ -21,17 +21,17 @@ package struct Access: Sendable {
             tokens[digest] = TokenView(name: name, may: role, until: until, addedBy: by, addedAt: time)
         case .tokenRemoved(let name, _, _): remove(name)
         case .orderTaken(let key, let answer):
-            orders.append((key, answer))
-            if orders.count > Self.mostOrders { orders.removeFirst() }
+            completedCommands.append((key, answer))
+            if completedCommands.count > Self.maxIdempotencyKeys { completedCommands.removeFirst() }
         }
     }
 
-    /// A backup does not know which were removed after it.
+    /// A backup does not know which tokens were revoked after it was taken.
     mutating func removeAllTokens() { tokens = [:] }
 
     private mutating func remove(_ name: TokenName) { tokens = tokens.filter { $0.value.name != name } }
 
-    private static let mostOrders = 1000
+    private static let maxIdempotencyKeys = 1000
 }
 
 extension Access {
@@ -44,12 +44,12 @@ extension Access {
     /// The one place where roles are checked: the command line, the console and the API all come here.
     ///
     /// - Parameters:
-    ///   - command: what is asked or ordered.
+    ///   - command: the query or command.
     ///   - name: from the certificate of the connection.
     ///   - role: from the same.
-    ///   - digest: of the token that was shown, if one was.
-    ///   - now: the time of day.
-    /// - Returns: in whose name it is done, or why not.
+    ///   - digest: of the token that was presented, if one was.
+    ///   - now: the wall-clock time.
+    /// - Returns: the name to record in the journal, or the refusal.
     package func admission(
         of command: OperatorCommand,
         by name: OperatorName,

@@ -19,7 +19,7 @@ extension AdminRequests {
         return page
     }
 
-    /// What stands behind the link in a page: the title, and the lines below it.
+    /// The content behind the link in a page: the title, and the lines below it.
     func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [String] {
         guard let incident = cluster.incidents[id], incident.resolvedAt == nil else { return [] }
         let builders = builders(of: incident.applications, on: channel)
@@ -30,7 +30,7 @@ extension AdminRequests {
             + Self.details(own, about: incident.subject, builders, at: now.wall)
     }
 
-    /// Of those that the channel is for. What names no application concerns all.
+    /// For the applications that use the channel. An empty list means all applications.
     private func builders(of applications: [ApplicationID], on channel: ChannelID) -> [BriefingBuilder] {
         let named = Set(applications)
         return cluster.applicationsByPriority.filter { named.isEmpty || named.contains($0) }
@@ -54,40 +54,40 @@ extension AdminRequests {
         _ builders: [BriefingBuilder],
         at now: Timestamp
     ) -> [String] {
-        let (news, ending) = (
+        let (body, ending) = (
             Array(lines.dropLast(Briefing.Next.lineCount)), Array(lines.suffix(Briefing.Next.lineCount))
         )
         let isOutage = subject?.isLossOfService == true
         let concerned = builders.filter { isOutage || $0.service == .notServed }
         guard builders.count == 1, let builder = builders.first else {
-            return concerned.isEmpty ? lines : news.atMost(mostNews) + overview(of: concerned.map(\.briefing))
+            return concerned.isEmpty ? lines : body.atMost(maxDetailLines) + overview(of: concerned.map(\.briefing))
         }
         guard !concerned.isEmpty else {
             let causes = subject?.isAboutStandbys == true ? builder.faultsOfStandbys : []
-            return news + causes.filter { cause in !news.contains { cause.hasSuffix($0) } } + ending
+            return body + causes.filter { cause in !body.contains { cause.hasSuffix($0) } } + ending
         }
         var briefing = builder.briefing
         let commands = briefing.choices.compactMap(\.command).map(\.withoutReason)
-        let facts = news.filter { line in !commands.contains(where: line.withoutReason.hasSuffix) }
+        let facts = body.filter { line in !commands.contains(where: line.withoutReason.hasSuffix) }
         // A page that asks something else must not end with the answer to the application's question.
         if let answer = facts.lazy.compactMap({ line in
             line.firstRange(of: "holdfast approve ").map { line[$0.lowerBound...] }
         }).first {
-            return news.filter { !$0.hasSuffix(answer) } + Briefing.Next("to say yes", String(answer)).lines
+            return body.filter { !$0.hasSuffix(answer) } + Briefing.Next("to say yes", String(answer)).lines
         }
         // The page's own lines stay, as far as they say more.
         let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
         let known = causes + builder.reassurances
         briefing.wrong =
             causes
-            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(mostNews).map {
+            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(maxDetailLines).map {
                 $0.withReason(builder.outage)
             }
         return briefing.rows(at: now).map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
             + briefing.next.lines
     }
 
-    /// No command stands there without its cost.
+    /// No command is shown without its cost.
     private static func overview(of briefings: [Briefing]) -> [String] {
         let lines = briefings.sorted { $0.rank < $1.rank }.map { briefing in
             let choice = briefing.choices.last.flatMap { choice in choice.command.map { "\(choice.text): \($0)" } }
@@ -99,11 +99,11 @@ extension AdminRequests {
     }
 
     /// Each of thousands of agents may have a line; the incident has all.
-    private static var mostNews: Int { 30 }
+    private static var maxDetailLines: Int { 30 }
 }
 
 extension IncidentSubject {
-    /// Whether it may follow from trouble between regions.
+    /// Whether it may be caused by a fault between regions.
     fileprivate var isAboutStandbys: Bool {
         switch self {
         case .exposure, .check, .obstacles: true

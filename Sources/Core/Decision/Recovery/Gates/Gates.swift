@@ -1,8 +1,9 @@
 import Domain
 
-/// All that the gates look at (safety contract, 3.2), for one move of one application to one target.
+/// The inputs of the gates (safety contract, 3.2) for one move of one application to one target.
 package struct GateInputs: Sendable {
-    /// The reason why nothing is moved since a restore; `nil` when a person has declared where the application is active.
+    /// The reason why nothing is moved since a restore; `nil` when an operator has declared where the application is
+    /// active.
     package var hold: String?
     package var freeze: Freeze?
     /// The defect of the applied plan; `nil` if it is valid.
@@ -14,8 +15,8 @@ package struct GateInputs: Sendable {
     /// The reason why another open execution of the application prevents the move; `nil` if none does.
     package var otherExecution: String?
     package var simultaneousFailovers: Int
-    /// Applications that go before this one, and are about to be moved too.
-    package var placesKept: [ApplicationID]
+    /// Applications of higher priority that are about to be moved too.
+    package var reservedSlots: [ApplicationID]
     package var mostSimultaneousFailovers: Int
     package var application: ApplicationID
     package var source: RegionID
@@ -52,11 +53,11 @@ package struct TargetState: Hashable, Sendable {
     package var failingChecks: [CheckID]
     /// The last run of each of them passed: a few more, and they count as up.
     package var isRecovering: Bool
-    /// Databases that the runbook is to promote, but that follow no other server.
+    /// Databases that the runbook would promote, but that are not standbys.
     package var databasesWithoutSource: [String]
     /// It has an agent that can hold the lease, where the plan fences by leases.
-    package var hasGuardian: Bool
-    /// Checks of web pages that have never been up behind its closed fence.
+    package var hasLeaseHolder: Bool
+    /// HTTP checks that have never been up behind its closed fence.
     package var pagesNeverUp: [CheckID] = []
     /// What a check that measures its lag warns of.
     package var lagWarning: String?
@@ -64,7 +65,7 @@ package struct TargetState: Hashable, Sendable {
     package var areDatabaseHostsUp = true
 }
 
-/// The gates before a failover, in the order in which they are listed to people.
+/// The gates before a failover, in the order in which they are listed to operators.
 package enum Gates {
     /// All present reasons against the move; empty when it may begin.
     package static func denials(_ inputs: GateInputs) -> [Denial] {
@@ -96,17 +97,18 @@ extension GateInputs {
     /// Checks fail while the target's database is fenced, so they say nothing against a rollback.
     private var isRollback: Bool { rollback != nil && cause.permitsRollback }
 
-    /// Whether a person decides when it is made. Drills decide that themselves, and keep the same distance as failovers.
-    private var isAtWill: Bool { cause.order != nil && cause.drill == nil }
+    /// Whether an operator chose the time of the move. Drills schedule themselves, and obey the same limits as
+    /// failovers.
+    private var isOperatorInitiated: Bool { cause.order != nil && cause.drill == nil }
 
-    /// A person's order needs no mode and no cool-down. Whether a drill needs approval is for its own part of the plan to say.
+    /// An operator's command needs no approval and no cool-down. A drill's approval is configured in the drill itself.
     fileprivate var modeDenial: String? {
         guard cause.order == nil, mode == .approval, !isApproved else { return nil }
         return "the plan asks for approval; people are asked when nothing else holds the move"
     }
 
     fileprivate var coolDownDenial: String? {
-        guard !isAtWill, !isPlanted(.coolDownIsIgnored), let last = attempts.last,
+        guard !isOperatorInitiated, !isPlanted(.coolDownIsIgnored), let last = attempts.last,
             let next = attempts.nextMayBegin(detection), now < next
         else { return nil }
         let inVain = attempts.givenUp > 0 ? ", \(attempts.givenUp) in a row were given up" : ""
@@ -117,10 +119,10 @@ extension GateInputs {
     }
 
     fileprivate var capDenial: String? {
-        guard !isAtWill, simultaneousFailovers + placesKept.count >= mostSimultaneousFailovers else {
+        guard !isOperatorInitiated, simultaneousFailovers + reservedSlots.count >= mostSimultaneousFailovers else {
             return nil
         }
-        let kept = placesKept.map(\.rawValue).joined(separator: ", ")
+        let kept = reservedSlots.map(\.rawValue).joined(separator: ", ")
         let places = kept.isEmpty ? "" : ", places are reserved for \(kept)"
         let most = mostSimultaneousFailovers
         return "\(simultaneousFailovers) applications are being moved\(places); at most \(most) may be at once"
@@ -130,7 +132,7 @@ extension GateInputs {
         guard !overrides(.targetHealth) else { return nil }
         if isRollback {
             return target.areDatabaseHostsUp
-                ? guardianDenial
+                ? leaseHolderDenial
                 : "the host of the old primary in \(target.region) does not report: bring it back first"
         }
         if target.verdict != .healthy {
@@ -140,11 +142,11 @@ extension GateInputs {
         if !target.votes.isEmpty, !target.votes.contains(.up) {
             return "no other region sees \(target.region) up"
         }
-        return guardianDenial
+        return leaseHolderDenial
     }
 
-    private var guardianDenial: String? {
-        target.hasGuardian ? nil : "\(target.region) has no agent that can hold the write lease"
+    private var leaseHolderDenial: String? {
+        target.hasLeaseHolder ? nil : "\(target.region) has no agent that can hold the write lease"
     }
 
     /// A planned move is made between two healthy regions.
@@ -162,7 +164,7 @@ extension GateInputs {
         guard let otherStandby, !cause.accepts(loss) else { return nil }
         let cost = loss.map { "would lose \($0.summary)" } ?? "the loss is unknown"
         let option =
-            loss.map { "--accept-loss \($0.loss.withRoom)" } ?? "--override \(GateOverride.unknownLoss.rawValue)"
+            loss.map { "--accept-loss \($0.loss.withMargin)" } ?? "--override \(GateOverride.unknownLoss.rawValue)"
         return "\(otherStandby.summary(beside: target.region)); \(cost) (to accept it: \(option))"
     }
 
@@ -172,7 +174,7 @@ extension GateInputs {
         let accepted = max(objective, cause.order?.acceptedLoss ?? .zero)
         guard loss.loss > accepted, !isPlanted(.lossIsIgnored) else { return nil }
         return
-            "would lose \(loss.summary); the objective is \(objective.text) (to accept it: --accept-loss \(loss.loss.withRoom))"
+            "would lose \(loss.summary); the objective is \(objective.text) (to accept it: --accept-loss \(loss.loss.withMargin))"
     }
 
     /// Without a gauge the loss is never known, and lint warns of that. A silent gauge does not mean that nothing is lost.
@@ -212,7 +214,7 @@ extension GateInputs {
     fileprivate var readinessDenial: String? {
         guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else { return oldPrimaryDenial }
         guard !overrides(.readiness) else { return nil }
-        // Before all else that the same override would pass.
+        // Reported first, because the same override would also bypass the denials below.
         if let fenceGap {
             return """
                 the fence of \(source) has a gap, so both regions could take writes (\(fenceGap.summary)); once its database or those \
@@ -223,12 +225,12 @@ extension GateInputs {
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
         guard failing.isEmpty else {
             let remedy = "accept it with --override \(GateOverride.readiness.rawValue)"
-            let news = target.isRecovering ? ", but pass again: try again in a moment" : ""
-            // Most health pages ask the database, which Holdfast itself keeps closed.
+            let recoveryHint = target.isRecovering ? ", but pass again: try again in a moment" : ""
+            // Most health endpoints query the database, which Holdfast itself keeps fenced.
             let cause = target.pagesNeverUp.first.map {
                 "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not, or only_active: true"
             }
-            return "checks of \(target.region) are down: \(failing)\(news)\(cause ?? "") (\(remedy))"
+            return "checks of \(target.region) are down: \(failing)\(recoveryHint)\(cause ?? "") (\(remedy))"
         }
         guard unfenceableDatabases.isEmpty else {
             if let sourceVerdict, [.failed, .unreachable].contains(sourceVerdict) {
@@ -247,7 +249,7 @@ extension GateInputs {
 }
 
 extension FailoverCause {
-    /// Whether an operator has accepted this loss by name; `nil` is one that is unknown.
+    /// Whether an operator has explicitly accepted this loss; `nil` means an unknown loss.
     func accepts(_ loss: LossEstimate?) -> Bool {
         guard let order else { return false }
         guard let loss else { return order.overrides.contains(.unknownLoss) }
@@ -273,6 +275,7 @@ extension OtherStandby {
 }
 
 extension Duration {
-    /// In whole minutes, and enough for the time that it takes to say it: what is lost grows while a region is silent.
-    var withRoom: String { "\(wholeMilliseconds / 30_000 + 1)m" }
+    /// In whole minutes, with a margin for the time it takes to run the command: the loss grows while a region is
+    /// silent.
+    var withMargin: String { "\(wholeMilliseconds / 30_000 + 1)m" }
 }

@@ -4,8 +4,8 @@ import Runbook
 
 /// Whether the controllers and the members of etcd that outlive the active region could fail an application over.
 ///
-/// The controller that is asked may be lost with the region. So this goes by what each controller publishes of itself
-/// (``ControllerHealth``). One of an older version publishes nothing of it, and is trusted.
+/// The controller that is asked may be lost with the region. So the analysis uses what each controller publishes of
+/// itself (``ControllerHealth``). One of an older version publishes nothing of it, and is trusted.
 struct RegionLossAnalysis {
     private let monitoring: Monitoring
     private let state: ApplicationState
@@ -20,7 +20,7 @@ struct RegionLossAnalysis {
         (self.monitoring, self.state) = (monitoring, state)
         members = monitoring.storeMembers(at: monitoring.now)
         controllers = monitoring.snapshot.controllerSet.everyone.filter {
-            monitoring.context.isThere($0) && monitoring.snapshot.places[$0]?.region != state.assignment.region
+            monitoring.context.isOnline($0) && monitoring.snapshot.places[$0]?.region != state.assignment.region
         }
     }
 
@@ -49,7 +49,7 @@ struct RegionLossAnalysis {
         guard !set.isMajority(where: controllers.contains) else { return [] }
         let reason =
             "\(controllers.count) of \(set.everyone.count) controllers are online outside of \(active); needed: \(set.majority)"
-        let offline = set.everyone.filter { !monitoring.context.isThere($0) }
+        let offline = set.everyone.filter { !monitoring.context.isOnline($0) }
         let names = offline.isEmpty ? "" : " (offline: \(offline.map(snapshot.title).joined(separator: ", ")))"
         return found(
             .controllers,
@@ -117,7 +117,7 @@ struct RegionLossAnalysis {
         let stored = snapshot.handOvers[controller]?.entries.first {
             $0.application == application && $0.epoch == state.assignment.epoch
         }
-        // An older version does not say whether the guardian has replaced it.
+        // An older version does not say whether the lease holder has replaced it.
         let awaited = monitoring.health(of: controller)?.awaitedGrants ?? stored.map { [AwaitedGrant($0)] } ?? []
         guard let grant = awaited.first(where: { $0.application == application }) else { return [] }
         return found(
@@ -133,7 +133,7 @@ struct RegionLossAnalysis {
 
     private func defects(of controller: ControllerID) -> [FoundObstacle] {
         (monitoring.health(of: controller)?.defects ?? []).flatMap {
-            found(.shortfall, "controller \(controller): \($0.words)")
+            found(.shortfall, "controller \(controller): \($0.displayText)")
         }
     }
 
@@ -153,7 +153,7 @@ struct RegionLossAnalysis {
         monitoring.health(of: controller)?.hears(agent.id, in: agent.region) != false
     }
 
-    /// An agent that has never said here what it has may be a guardian.
+    /// An agent that has never sent this controller a hello may be a lease holder.
     private func withoutLease(_ agents: [AgentView]) -> [FoundObstacle] {
         guard state.plan.fencing == .lease else { return [] }
         let lacking = agents.filter { agent in

@@ -1,7 +1,7 @@
 import Domain
 
-/// What a guardian remembers of the times that its fence closed without a move.
-struct ClosingLog: Hashable, Sendable {
+/// The times a lease holder's fence closed without a move.
+struct FenceClosingHistory: Hashable, Sendable {
     private struct Closing: Hashable {
         var cause: UnplannedClosings.Cause
         var epoch: Epoch
