@@ -209,11 +209,32 @@ let control: [Target] = [
 let operatorTools: [Target] = [
     // The console's style sheet and script, which the compiler embeds.
     library("Operator/CPages", [], exclude: ["Pages"]),
+    // The connection to the controllers, the environment, styled text, failures and output.
+    library("Operator/Client", ["Cryptography", "Domain", "OperatorAPI", "Ports", "YAML", arguments]),
+    // Documents, IAM policies, and the renderings that the console and the CLI share.
     library(
-        "Operator/Commands",
+        "Operator/Reports",
+        ["AgentFile", "Client", "ConfigurationFile", "Domain", "OperatorAPI", "Runbook", "YAML"]
+    ),
+    // `holdfast init` and the certificate authority.
+    library(
+        "Operator/Setup",
+        ["Client", "Cryptography", "Domain", "OperatorAPI", "PlanFile", "Ports", "Runbook", arguments]
+    ),
+    library("Operator/HTTPAPI", ["Client", "Cryptography", "Domain", "OperatorAPI", "Ports", "Reports", arguments]),
+    library(
+        "Operator/Console",
         [
-            "AgentFile", "CPages", "ConfigurationFile", "Cryptography", "Domain", "OperatorAPI", "PlanFile", "Ports",
-            "Runbook", "YAML", arguments,
+            "CPages", "Client", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile", "Ports", "Reports",
+            "Runbook", arguments,
+        ]
+    ),
+    // The root command, and all commands that are in none of the targets above.
+    library(
+        "Operator/CLI",
+        [
+            "AgentFile", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "OperatorAPI", "PlanFile", "Ports",
+            "Reports", "Runbook", "Setup", arguments,
         ]
     ),
 ]
@@ -242,7 +263,7 @@ let programs: [Target] = [
     program(
         "holdfast",
         [
-            "Commands", "ConfigurationFile", "Domain", "HTTP", "Host", "JournalFormat", "LineTransport", "Ports",
+            "CLI", "Client", "ConfigurationFile", "Domain", "HTTP", "Host", "JournalFormat", "LineTransport", "Ports",
             "StoreEtcd", "StoreSQLite", "TLS", nio, signals,
         ]
     ),
@@ -367,7 +388,10 @@ let testing: [Target] = [
     ),
     suite(
         "CommandsTests",
-        ["Commands", "Cryptography", "Domain", "Host", "OperatorAPI", "PlanFile", "Ports", "TestSupport"],
+        [
+            "CLI", "Client", "Console", "Cryptography", "Domain", "HTTPAPI", "Host", "OperatorAPI", "PlanFile", "Ports",
+            "Reports", "Setup", "TestSupport",
+        ],
         exclude: ["Golden"]
     ),
 ]

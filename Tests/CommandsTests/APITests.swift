@@ -6,7 +6,8 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import HTTPAPI
 
 /// A program at an API whose time stands still but for its pauses.
 private struct Caller {

@@ -3,7 +3,9 @@ import Host
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Reports
+@testable import Setup
 
 struct AlertWebhookTests {
     private static let key = "0123456789abcdef0123456789abcdef"

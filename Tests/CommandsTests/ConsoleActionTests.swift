@@ -2,7 +2,8 @@ import Domain
 import OperatorAPI
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Reports
 
 /// A button does what stands beside it: once, and at the cost that was read.
 struct ConsoleActionTests {

@@ -2,7 +2,8 @@ import Domain
 import OperatorAPI
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Console
 
 /// The console's pages for the questions of the day.
 struct ConsoleDayTests {

@@ -3,7 +3,8 @@ import OperatorAPI
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import HTTPAPI
 
 /// Nobody but the operator's own browser gets anything from the console.
 struct ConsoleEntranceTests {
@@ -38,7 +39,7 @@ struct ConsoleEntranceTests {
 
     @Test func aCookieFromBeforeTheSignInStaysWorthless() async throws {
         var visit = try await Visit(controller, signsIn: false)
-        visit.cookie = "holdfast=\(ConsoleAuth.secret())"
+        visit.cookie = "holdfast=\(RandomSecret.make())"
         #expect(await visit.signIn(visit.code).status == 303)
         #expect(await visit.get().status == 401)
     }
@@ -55,7 +56,7 @@ struct ConsoleEntranceTests {
 
     @Test func guessingStopsForAMinute() async throws {
         let visit = try await Visit(controller, signsIn: false)
-        for _ in 1...10 { #expect(await visit.signIn(ConsoleAuth.secret()).status == 401) }
+        for _ in 1...10 { #expect(await visit.signIn(RandomSecret.make()).status == 401) }
         #expect(await visit.signIn(visit.code).status == 429)
         visit.time.advance(by: .seconds(60))
         #expect(await visit.signIn(visit.code).status == 303)
@@ -71,7 +72,7 @@ struct ConsoleEntranceTests {
     @Test func aFormWithoutTheSessionsTokenGivesNoOrder() async throws {
         let visit = try await Visit(controller)
         var form = try await visit.form("approve Q-7")
-        for token in [ConsoleAuth.secret(), nil] {
+        for token in [RandomSecret.make(), nil] {
             form["token"] = token
             #expect(await visit.post("order", form).status == 403)
         }

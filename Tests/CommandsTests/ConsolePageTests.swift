@@ -4,7 +4,10 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import CLI
+@testable import Client
+@testable import Console
+@testable import Reports
 
 /// What the pages say, and how honest they are about their age.
 struct ConsolePageTests {
@@ -208,7 +211,13 @@ struct ConsolePageTests {
     }
 
     @Test func stepsLieOnOneClock() {
-        let view = RenderContext(places: ConsolePaths(folder: "f"), token: "", role: .act, here: "")
+        let view = RenderContext(
+            places: ConsolePaths(folder: "f"),
+            token: "",
+            role: .act,
+            root: HoldfastCommand.self,
+            here: ""
+        )
         let markup = RunbookBars(execution: Samples.execution(), view: view).html.markup
         let bars = markup.matches(of: /<rect class="(\w+)"[^>]*x="([\d.]+)%" width="([\d.]+)%"/).map {
             "\($0.1) \($0.2) \($0.3)"

@@ -1,7 +1,8 @@
 import Domain
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Reports
 
 /// U+0600 joins the next code point into one `Character`, and U+0301 the one before it. Other programs read them one by one.
 struct DocumentEscapingTests {

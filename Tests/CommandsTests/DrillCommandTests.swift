@@ -3,7 +3,7 @@ import OperatorAPI
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
 
 struct DrillCommandTests {
     private static func bench(_ drills: [DrillView]) throws -> Bench {

@@ -4,7 +4,9 @@ import Host
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Reports
+@testable import Setup
 
 /// What a bundle and the program `holdfast-etcd` give to etcd, whose versions differ in what they accept.
 struct EtcdMemberTests {

@@ -1,8 +1,9 @@
-import Commands
 import Domain
 import OperatorAPI
 import Ports
 import Testing
+
+@testable import Client
 
 struct ExitCodeTests {
     @Test(arguments: [

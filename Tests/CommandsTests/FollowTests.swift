@@ -6,7 +6,8 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Reports
 
 struct FollowTests {
     /// The states of one execution, as they are seen one after the other.

@@ -2,7 +2,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import CLI
+@testable import Client
 
 /// People follow the guide to the letter.
 struct GuideTests {

@@ -4,7 +4,8 @@ import Host
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Setup
 
 /// The bundles of `holdfast init`, run by a real shell in a directory that stands for the host's root.
 struct HostBundleTests {

@@ -3,7 +3,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Setup
 
 /// `holdfast init` and `holdfast add-host`.
 struct InitTests {

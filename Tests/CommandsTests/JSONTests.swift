@@ -2,7 +2,7 @@ import Domain
 import Foundation
 import Testing
 
-@testable import Commands
+@testable import Client
 
 /// The keys of `--output json`: those of the types' own encoding, and what stands beside them.
 struct JSONTests {

@@ -1,8 +1,9 @@
-import Commands
 import Domain
 import OperatorAPI
 import Ports
 import Testing
+
+@testable import Client
 
 struct JournalTests {
     static func controller(records count: UInt64) -> FakeController {

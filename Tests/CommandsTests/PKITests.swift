@@ -5,6 +5,8 @@ import Host
 import TestSupport
 import Testing
 
+@testable import Reports
+
 struct PKITests {
     /// The real openssl goes by the real clock, so these do too.
     let time = SystemTime()

@@ -1,8 +1,8 @@
 import Foundation
-import Testing
 import TestSupport
+import Testing
 
-@testable import Commands
+@testable import Client
 
 /// What a plan means for people and for AWS, without a controller.
 struct PeopleAndRightsTests {

@@ -5,7 +5,8 @@ import PlanFile
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
+@testable import Reports
 
 struct PlanTests {
     static let examples = URL(filePath: #filePath).appending(path: "../../../deploy/examples").standardized.path

@@ -3,7 +3,7 @@ import OperatorAPI
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
 
 struct ReportTests {
     /// Of an incident with a failover that a person had to help.

@@ -1,9 +1,10 @@
-import Commands
 import Domain
 import OperatorAPI
 import Ports
 import Synchronization
 import Testing
+
+@testable import Client
 
 struct RestoreTests {
     /// Keeps what it is given to do.

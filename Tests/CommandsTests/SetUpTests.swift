@@ -6,7 +6,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import Client
 
 /// `holdfast check` and the refusals of `holdfast add-controllers`. deploy/package.d/cluster.py has both on real hosts.
 struct SetUpTests {

@@ -2,7 +2,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-@testable import Commands
+@testable import Client
 
 struct StyleTests {
     @Test(arguments: [

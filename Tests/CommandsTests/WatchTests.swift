@@ -4,7 +4,8 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import CLI
+@testable import Client
 
 struct WatchTests {
     @Test(arguments: [ScreenSize(columns: 100, rows: 36), ScreenSize(columns: 60, rows: 12)])

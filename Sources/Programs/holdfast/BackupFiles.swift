@@ -1,4 +1,4 @@
-import Commands
+import Client
 import Domain
 import JournalFormat
 import Ports

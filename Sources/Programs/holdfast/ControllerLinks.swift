@@ -1,4 +1,4 @@
-import Commands
+import Client
 import LineTransport
 import Ports
 import TLS

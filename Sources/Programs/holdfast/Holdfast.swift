@@ -1,4 +1,5 @@
-import Commands
+import CLI
+import Client
 import Foundation
 import Host
 import Ports

@@ -1,4 +1,4 @@
-import Commands
+import Client
 import Foundation
 import HTTP
 import NIOCore

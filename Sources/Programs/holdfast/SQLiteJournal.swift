@@ -1,4 +1,4 @@
-import Commands
+import Client
 import ConfigurationFile
 import Domain
 import Ports

@@ -1,4 +1,4 @@
-import Commands
+import Client
 import Host
 
 /// Runs scripts on hosts as root, by the operator's own ssh with its keys and settings.

@@ -1,8 +1,10 @@
-import Commands
 import Cryptography
 import Domain
 import Foundation
 import Ports
+
+@testable import CLI
+@testable import Client
 
 /// Runs the command line with everything around it made up, except files: those are in a folder of the test's own.
 final class Bench: Sendable {

@@ -1,9 +1,10 @@
-import Commands
 import Domain
 import Foundation
 import OperatorAPI
 import Ports
 import Synchronization
+
+@testable import Client
 
 /// A controller that answers what the test says, and keeps what it was asked.
 final class FakeController: OperatorLink {

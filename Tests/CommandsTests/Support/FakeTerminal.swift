@@ -1,5 +1,6 @@
-import Commands
 import Synchronization
+
+@testable import Client
 
 /// Keeps what is written, presses keys and types lines.
 final class FakeTerminal: CommandTerminal {

@@ -1,6 +1,8 @@
 import Domain
 import OperatorAPI
 
+@testable import Reports
+
 extension Samples {
     static let well = Briefing(
         .served,

@@ -7,7 +7,10 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Commands
+@testable import CLI
+@testable import Client
+@testable import Console
+@testable import Reports
 
 /// A browser at a console whose time stands still until the test moves it.
 struct Visit {
@@ -21,7 +24,11 @@ struct Visit {
 
     init(_ controllers: FakeController..., signsIn: Bool = true) async throws {
         let environment = try Bench(controllers).commandEnvironment(time, FakeTerminal())
-        console = Console(Cluster(controllers, in: environment) { _ in nil }, in: environment)
+        console = Console(
+            Cluster(controllers, in: environment) { _ in nil },
+            root: HoldfastCommand.self,
+            in: environment
+        )
         let address = try #require(URL(string: await console.entrance.invite(at: 7000)))
         (folder, code) = (address.path(), address.fragment() ?? "")
         if signsIn {

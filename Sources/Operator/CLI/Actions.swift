@@ -1,0 +1,110 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast actions`.
+struct ActionsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "actions",
+        abstract: "Lists what was promised after incidents, and which plans are due for a review.",
+        discussion: """
+            People are reminded of what is due, once a week until it is done. No one is woken.
+            """,
+        subcommands: [ActionsListCommand.self, ActionsAddCommand.self, ActionsDoneCommand.self],
+        defaultSubcommand: ActionsListCommand.self
+    )
+}
+
+/// `holdfast actions list`, and `holdfast actions` alone.
+private struct ActionsListCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Lists open actions, and the reviews of plans.",
+        discussion: """
+            A review is due as often as the plan says under reviews, and a week after customers were without the application, or after \
+            the infrastructure has changed.
+            """
+    )
+
+    @Flag(help: "Also list actions that are done.") var all = false
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let view = try await connection.cluster(in: environment).ask(.followUps(includeDone: all))
+        try output.show(view, in: environment, as: FollowUpText.lines(view, environment.times))
+    }
+}
+
+/// `holdfast actions add`.
+private struct ActionsAddCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add",
+        abstract: "Notes what a person has promised to do.",
+        discussion: """
+            Name the incident that it is to prevent, so that its report lists the action.
+            """
+    )
+
+    @Argument(help: "What is to be done.") var text: String
+    @Option(help: "Who does it.") var owner: String
+    @Option(help: "When it is due: in 14d, or on a day such as 2027-01-15.") var due: DueArgument
+    @Option(help: "The incident that it follows from.") var incident: IncidentID?
+    @Option(help: "The application, where there is no incident.") var application: ApplicationID?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let order = OperatorCommand.promise(
+            text: text,
+            owner: owner,
+            due: due.time(after: environment.now),
+            incident: incident,
+            application: application
+        )
+        try output.confirm(try await connection.cluster(in: environment).send(order), in: environment)
+    }
+}
+
+/// `holdfast actions done`.
+private struct ActionsDoneCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "done",
+        abstract: "Says that an action is done.",
+        discussion: """
+            It is kept: holdfast actions --all lists it.
+            """
+    )
+
+    @Argument(help: "The action, such as A-1; holdfast actions lists them.") var action: ActionID
+    @Option(help: "What was done, for the journal.") var reason = "done"
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .finishAction(action, reason: reason) }
+}
+
+/// A time to come: a duration from now, or the beginning of a day in UTC.
+enum DueArgument: ExpressibleByArgument {
+    case duration(Duration)
+    case day(Timestamp)
+
+    init?(argument: String) {
+        if let duration = DurationArgument(argument: argument)?.duration {
+            self = .duration(duration)
+        } else if let day = Timestamp("\(argument)T00:00:00.000Z") {
+            self = .day(day)
+        } else {
+            return nil
+        }
+    }
+
+    func time(after now: Timestamp) -> Timestamp {
+        switch self {
+        case .duration(let duration): now + duration
+        case .day(let day): day
+        }
+    }
+}

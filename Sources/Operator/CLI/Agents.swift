@@ -1,0 +1,124 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast agents`.
+struct AgentsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "agents",
+        abstract: "Lists agents, drains one, and takes it back into use.",
+        discussion: """
+            Without a subcommand it lists the agents.
+            """,
+        subcommands: [
+            AgentsListCommand.self, AgentsCensusCommand.self, AgentsDrainCommand.self, AgentsUndrainCommand.self,
+        ],
+        defaultSubcommand: AgentsListCommand.self
+    )
+}
+
+/// `holdfast agents list`, and `holdfast agents` alone.
+private struct AgentsListCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Lists agents with their checks, leases and hooks.",
+        discussion: """
+            Below the table are checks that are down, warn or cannot run, and fences that are too slow for a lease. \
+            Margin 0 means that the agent holds just enough grants: if one more controller fails, its fence closes.
+            """
+    )
+
+    @Option(help: "Only those of this region.") var region: RegionID?
+    @Option(help: "Only those in this state.") var state: AgentFilter.State?
+    @Option(help: "A part of their names, or APPLICATION/CHECK of a check that they see down.") var find: String?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let filter = AgentFilter(region: region, state: state, find: find)
+        let (views, failure) = try await connection.cluster(in: environment).answerAndFailure(to: .agents(filter))
+        // A controller that waits for its store tells who has reached it. Programs would take that for the whole list.
+        if var failure, output.output == .json {
+            failure.isShown = false
+            throw failure
+        }
+        // A program that reads it wants each agent in one line.
+        let width = environment.terminal.isInteractive ? environment.terminal.size.columns : nil
+        let none = StyledText(filter == AgentFilter() ? "no agent has connected yet" : "no agent fits", .faint)
+        try output.show(views, in: environment, as: views.isEmpty ? [none] : AgentText.lines(views, within: width))
+        if let failure { throw failure }
+    }
+}
+
+/// `holdfast agents census`.
+private struct AgentsCensusCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "census",
+        abstract: "Counts the agents of each region by their state, and the checks that are down.",
+        discussion: """
+            Use it where there are too many to list. Then: holdfast agents list --state not-well
+            """
+    )
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let census = try await connection.cluster(in: environment).ask(.census)
+        var table = Table("REGION", "WELL", "TROUBLED", "SILENT", "DRAINED")
+        for one in census.regions {
+            let counts = [one.well, one.troubled, one.silent, one.drained].map { [StyledText("\($0)")] }
+            table.add(lines: [[StyledText(one.region.rawValue, .strong)]] + counts)
+        }
+        let checks = census.checks.map { StyledText("\($0.name) ") + StyledText($0.words) }
+        try output.show(census, in: environment, as: table.lines() + checks)
+    }
+}
+
+/// `holdfast agents drain`.
+private struct AgentsDrainCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "drain",
+        abstract: "Takes an agent out of use, for example before its host is repaired or removed.",
+        discussion: """
+            A drained agent gets no new lease, is not given steps of runbooks, and is not missed when it is silent. \
+            When its last lease ends, its fence closes: its host then takes no writes for the applications that the \
+            agent guards.
+
+            In the active region, drain an agent only where customers can do without its host. To undo: holdfast \
+            agents undrain.
+            """
+    )
+
+    @Argument(help: "The agent's id, as in holdfast agents.") var agent: AgentID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .drain(agent: agent, reason: reason.reason) }
+}
+
+/// `holdfast agents undrain`.
+private struct AgentsUndrainCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "undrain",
+        abstract: "Takes a drained agent back into use.",
+        discussion: """
+            The agent counts as expected again and can get leases.
+
+            It is refused while a database on its host may still take writes although another server has taken its \
+            place. Run holdfast-agent database rejoin on that host first, then repeat the command with --rejoined.
+            """
+    )
+
+    @Argument(help: "The agent's id, as in holdfast agents.") var agent: AgentID
+    @Flag(help: "The host's database, which was replaced without being fenced, has rejoined as a standby.")
+    var rejoined = false
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .undrain(agent: agent, hasRejoined: rejoined, reason: reason.reason) }
+}

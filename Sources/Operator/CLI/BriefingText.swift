@@ -1,0 +1,114 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// The beginning and the end of `holdfast status`: its first words say whether customers can use the applications, and its last line is one
+/// whole command.
+struct BriefingText {
+    /// The most urgent first.
+    private let briefings: [(application: ApplicationID, briefing: Briefing)]
+    private let now: Timestamp
+    /// The controller that answers has not read the journal yet.
+    private let isUnread: Bool
+
+    /// Older controllers give no briefings: then it has no lines.
+    init(_ view: StatusView) {
+        let all = view.applications.compactMap { one in
+            one.briefing.map { (application: one.application, briefing: $0) }
+        }
+        briefings = all.enumerated().sorted {
+            ($0.element.briefing.rank, $0.offset) < ($1.element.briefing.rank, $1.offset)
+        }
+        .map(\.element)
+        now = view.at
+        isUnread = view.applications.isEmpty && view.leader == nil
+    }
+
+    var beginning: [[StyledText]] {
+        guard !isUnread else { return [[Self.doubt(about: nil, "no controller leads")]] }
+        guard briefings.count > 1 else { return briefings.map { lines(of: $0.briefing) } }
+        guard let worst = Briefing.Service.worst(of: briefings.map { ($0.application, $0.briefing.service) }) else {
+            return []
+        }
+        let troubled = briefings.count { $0.briefing.need != .nothing }
+        let rest = troubled == 0 ? "nothing needs a person" : "\(troubled) of \(briefings.count) need a look"
+        let headline = StyledText("\(worst.service.words(about: worst.applications.names)): \(rest)", worst.service.ink)
+        let blocks = shown.map { lines(of: $0) + [Self.row($0.next.purpose, $0.next.command)] }
+        let more =
+            troubled > shown.count
+            ? [[StyledText("and \(troubled - shown.count) more: holdfast status APPLICATION", .faint)]] : []
+        return [[headline]] + blocks + more
+    }
+
+    var ending: [[StyledText]] {
+        guard !isUnread else {
+            return [Self.lines(of: .controllers)]
+        }
+        guard let first = briefings.first?.briefing else { return [] }
+        let isAboutAll = briefings.count > 1 && first.need == .nothing
+        let next =
+            isAboutAll ? Briefing.Next("to see whether failovers would succeed now", "holdfast ready") : first.next
+        return [Self.lines(of: next)]
+    }
+
+    /// When no controller answers.
+    static func withoutControllers(at addresses: [String], about application: ApplicationID?) -> [StyledText] {
+        [
+            doubt(about: application, "no controller answers"),
+            "  If most controllers are down, the fences close within seconds and no one can write. Nothing moves, and Holdfast pages no one.",
+            "  Writes go on by themselves when the controllers are back.", "",
+        ]
+            + lines(
+                of: Briefing.Next(
+                    "if your own network is well, on the host of each controller (\(addresses.joined(separator: ", ")))",
+                    "systemctl start holdfast-controller"
+                )
+            )
+    }
+
+    /// Whether a line of the rest would only repeat the beginning.
+    func says(_ line: StyledText) -> Bool {
+        let text = line.plain.drop { $0 == " " }
+        return shown.contains { $0.wrong.contains { StyledText($0).plain == text } }
+    }
+
+    private var shown: [Briefing] {
+        briefings.map(\.briefing).filter { $0.need != .nothing }.prefix(Self.mostShown).map(\.self)
+    }
+
+    private func lines(of briefing: Briefing) -> [StyledText] {
+        let rows = briefing.rows(at: now)
+        let width = rows.map(\.label.count).max() ?? 0
+        let ink = briefing.service == .served && briefing.need != .nothing ? .warning : briefing.service.ink
+        return [StyledText(briefing.headline, ink)]
+            + rows.map { StyledText("  \($0.label)", .faint).padded(to: width + 4) + StyledText($0.text) }
+    }
+
+    private static func lines(of next: Briefing.Next) -> [StyledText] {
+        [StyledText("\(next.purpose):", .faint), StyledText(next.command, .accent)]
+    }
+
+    private static func doubt(about application: ApplicationID?, _ reason: String) -> StyledText {
+        StyledText(
+            "\(Briefing.Service.unknown.words(about: application?.rawValue ?? "the applications")): \(reason)",
+            .warning
+        )
+    }
+
+    private static func row(_ purpose: String, _ command: String) -> StyledText {
+        StyledText("  \(purpose): ", .faint) + StyledText(command, .accent)
+    }
+
+    private static let mostShown = 5
+}
+
+extension Briefing.Service {
+    fileprivate var ink: Ink {
+        switch self {
+        case .served: .good
+        case .unknown: .warning
+        case .notServed: .bad
+        }
+    }
+}

@@ -1,0 +1,155 @@
+import ArgumentParser
+import Client
+import Console
+import Domain
+import HTTPAPI
+import OperatorAPI
+import Ports
+import Setup
+
+/// The program `holdfast`: reads its arguments, runs the command, and reports a failure in one line.
+package struct CommandLineTool: Sendable {
+    private let environment: CommandEnvironment
+
+    package init(_ environment: CommandEnvironment) { self.environment = environment }
+
+    /// Runs one command to its end.
+    ///
+    /// - Parameter arguments: without the name of the program.
+    /// - Returns: the exit code (handbook, 4.2).
+    package func run(_ arguments: [String]) async -> Int32 {
+        let result = await parseAndRun(arguments)
+        guard let reason = environment.terminal.outputFailure else { return result }
+        environment.complain(
+            "error",
+            "the output is incomplete: \(reason)",
+            .bad
+        )
+        return result == code(.done) ? code(.failed) : result
+    }
+
+    private func parseAndRun(_ arguments: [String]) async -> Int32 {
+        do {
+            let command = try HoldfastCommand.parseAsRoot(arguments)
+            guard let command = command as? any RunnableCommand else {
+                var command = command
+                try command.run()
+                return 0
+            }
+            return await run(command)
+        } catch {
+            return explain(error, of: arguments)
+        }
+    }
+
+    private func run(_ command: any RunnableCommand) async -> Int32 {
+        do throws(CommandFailure) {
+            try await command.run(in: environment)
+            return code(.done)
+        } catch {
+            return report(error, to: command.output)
+        }
+    }
+
+    /// Help and versions are asked for and no errors; everything else is wrong usage.
+    private func explain(_ error: any Error, of arguments: [String]) -> Int32 {
+        let text = HoldfastCommand.fullMessage(for: error)
+        guard HoldfastCommand.exitCode(for: error).isSuccess else {
+            var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
+            let missing = lines[0].split(separator: "'").first { $0.hasPrefix("--") }?.split(separator: " ").first
+            if let meant = Self.likelyCommand(in: arguments) ?? Self.option(missing, misspeltIn: arguments) {
+                lines.insert("Did you mean '\(meant)'?", at: 1)
+            }
+            environment.terminal.writeError(lines.joined(separator: "\n") + "\n")
+            return code(.usage)
+        }
+        environment.terminal.write(text + "\n")
+        return code(.done)
+    }
+
+    private func report(_ failure: CommandFailure, to output: OutputOptions) -> Int32 {
+        let report = ActionReport(outcome: failure.outcome, message: failure.message, view: failure.view)
+        if output.output == .json, !failure.isShown, let text = try? JSONText.text(of: report) {
+            environment.terminal.write(text + "\n")
+        }
+        environment.complain(failure.outcome == .refused ? "refused" : "error", failure.message, .bad)
+        return code(failure.outcome)
+    }
+
+    private func code(_ outcome: OperatorAnswer.Outcome) -> Int32 { Int32(outcome.rawValue) }
+}
+
+extension CommandLineTool {
+    /// The command that was probably meant by a word which is none, `plan lint` for `lint`; the parser itself suggests options only.
+    private static func likelyCommand(in arguments: [String]) -> String? {
+        var command: any ParsableCommand.Type = HoldfastCommand.self
+        var path = [HoldfastCommand._commandName]
+        for word in arguments {
+            let subcommands = command.configuration.subcommands
+            guard let known = subcommands.first(where: { $0._commandName == word }) else {
+                let groups = subcommands.filter { $0.configuration.subcommands.contains { $0._commandName == word } }
+                let name = word.likelyName(among: subcommands.map { $0._commandName })
+                let end = groups.count == 1 ? groups.map { $0._commandName } + [word] : name.map { [$0] }
+                return end.map { (path + $0).joined(separator: " ") }
+            }
+            command = known
+            path.append(word)
+        }
+        return nil
+    }
+
+    /// A missing option, if another word looks like it. The parser tells of unknown options only where nothing is missing.
+    private static func option(_ missing: Substring?, misspeltIn arguments: [String]) -> String? {
+        guard let missing = missing.map(String.init), !arguments.contains(missing) else { return nil }
+        let options = arguments.filter { $0.hasPrefix("--") }
+        return options.contains { $0.likelyName(among: [missing]) != nil } ? missing : nil
+    }
+}
+
+/// The command `holdfast`.
+struct HoldfastCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "holdfast",
+        abstract: "Watches your applications and carries out your disaster recovery plans.",
+        discussion: """
+            Exit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule, 4 no quorum, no leader or no \
+            controller.
+            """,
+        version: ProgramVersion.text,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "See",
+                subcommands: [
+                    StatusCommand.self, ConsoleCommand<HoldfastCommand>.self, ReadyCommand.self, ExplainCommand.self,
+                    AgentsCommand.self,
+                    ObjectivesCommand.self,
+                    ControllersCommand.self, JournalCommand.self,
+                ]
+            ),
+            CommandGroup(name: "Plan", subcommands: [PlanCommand.self, DNSCommand.self]),
+            CommandGroup(
+                name: "Act",
+                subcommands: [
+                    FailoverCommand.self, SwitchoverCommand.self, FailbackCommand.self, RunCommand.self,
+                    ApproveCommand.self,
+                    RejectCommand.self, FreezeCommand.self, UnfreezeCommand.self, DeclareCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Follow up",
+                subcommands: [
+                    IncidentsCommand.self, ReportCommand.self, ExecutionsCommand.self, DrillCommand.self,
+                    NotifyCommand.self, ActionsCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Set up",
+                subcommands: SetupCommands.all + [
+                    BackupCommand.self, RestoreCommand.self,
+                    BreakGlassCommand.self,
+                ]
+            ),
+            CommandGroup(name: "Connect programs", subcommands: [APICommand.self, TokenCommand.self]),
+        ]
+    )
+}

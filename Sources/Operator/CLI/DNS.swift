@@ -1,0 +1,51 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+
+/// `holdfast dns`.
+struct DNSCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "dns",
+        abstract: "Adopts DNS records, so that runbooks can change them.",
+        discussion: """
+            Records that were adopted follow the application when it moves.
+            """,
+        subcommands: [DNSAdoptCommand.self]
+    )
+}
+
+/// `holdfast dns adopt`.
+private struct DNSAdoptCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "adopt",
+        abstract: "Adopts a group of DNS records, so that runbooks can change them.",
+        discussion: """
+            Run it once before the first move, and again after you have added records to the group. It replaces the \
+            records by the plan's values for the active region, and adds a TXT record _holdfast.NAME beside each. \
+            From then on Holdfast corrects changes that others make.
+
+            To undo: remove the group from the plan, then delete the TXT records.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Argument(help: "The group of records, as under dns in the plan.") var group: DNSGroupID
+    @Option(
+        name: .customLong("override"),
+        help: "Replaces exactly the records that a refusal has shown; it names the fingerprint to give here."
+    )
+    var fingerprint: String?
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand {
+        .adoptDNS(
+            application: application,
+            group: group,
+            override: fingerprint,
+            reason: reason.reason
+        )
+    }
+}

@@ -1,0 +1,105 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast drill`.
+struct DrillCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "drill",
+        abstract: "Lists drills, shows overdue ones, and runs one now.",
+        discussion: """
+            A drill runs a scenario while all is well. Where the scenario moves the application, the drill also moves \
+            it back. Without a subcommand it lists the drills.
+            """,
+        subcommands: [DrillListCommand.self, DrillDueCommand.self, DrillRunCommand.self],
+        defaultSubcommand: DrillListCommand.self
+    )
+}
+
+/// `holdfast drill list`, and `holdfast drill` alone.
+private struct DrillListCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Shows the result of each drill's last run, and when the next one is due.",
+        discussion: """
+            The column NEXT shows what a due drill waits for, such as a region that is not healthy.
+            """
+    )
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let views = try await connection.cluster(in: environment).ask(.drills)
+        try output.show(views, in: environment, as: DrillText.lines(views, environment.times))
+    }
+}
+
+/// `holdfast drill due`.
+private struct DrillDueCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "due",
+        abstract: "Shows overdue drills; ends with exit code 1 if there are any.",
+        discussion: """
+            Use it in your monitoring. The column NEXT shows what keeps a drill from starting.
+            """
+    )
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let views = try await connection.cluster(in: environment).ask(.drills).filter(\.isOverdue)
+        try output.show(views, in: environment, as: DrillText.overdue(views, environment.times))
+        guard !views.isEmpty else { return }
+        let names = views.map { "\($0.drill) of \($0.application)" }.joined(separator: ", ")
+        var failure = CommandFailure(.failed, "overdue: \(names)")
+        failure.isShown = true
+        throw failure
+    }
+}
+
+/// `holdfast drill run`.
+private struct DrillRunCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "run",
+        abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",
+        discussion: """
+            Use it after a change of what the drill tries. It is refused unless the application is well and nothing \
+            else is under way. If its scenario moves nothing, it needs no break for customers, and it ends at once \
+            when a recovery, a move or a freeze is wanted.
+
+            If its scenario moves the application, customers cannot write during both moves. The command follows the \
+            first one. The application moves back by itself when the drill's stay is over, or sooner with holdfast \
+            failback.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Argument(help: "The drill, as in holdfast drill list.") var drill: DrillID
+    @Option(help: "The reason, for the journal.") var reason = "no reason given"
+
+    @Flag(inversion: .prefixedNo, help: "Show the drill until it ends.")
+    var follow = true
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .drill(drill, application: application, reason: reason) }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        let answer = try await cluster.send(order)
+        if case .move(let move) = answer.body {
+            guard follow else { return try output.confirm(answer, in: environment) }
+            try await output.follow(move, orderedAs: .switchover, answer, from: cluster, in: environment)
+            guard output.output == .text else { return }
+            return environment.print(StyledText("it moves back by itself; see holdfast drill list", .faint))
+        }
+        guard case .execution(let begun, _, _) = answer.body else { throw .otherVersion }
+        guard follow else { return try output.confirm(answer, in: environment) }
+        try await ExecutionFollower(cluster, isSilent: output.output == .json, in: environment).report(begun.id)
+    }
+}

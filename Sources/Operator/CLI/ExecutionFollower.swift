@@ -1,0 +1,102 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// Follows an execution until it ends.
+struct ExecutionFollower {
+    private let cluster: Cluster
+    private let isSilent: Bool
+    private let environment: CommandEnvironment
+
+    /// Prepares to follow; if `isSilent`, nothing is printed on the way.
+    init(_ cluster: Cluster, isSilent: Bool, in environment: CommandEnvironment) {
+        self.cluster = cluster
+        self.isSilent = isSilent
+        self.environment = environment
+    }
+
+    /// - Parameters:
+    ///   - id: the execution.
+    ///   - isUnderWay: whether it may have begun long ago: what finished steps printed is left out.
+    /// - Returns: the execution as it ended.
+    /// - Throws: when no controller answers for ``Patience/longest``; the execution goes on without being watched.
+    func follow(_ id: ExecutionID, isUnderWay: Bool = false) async throws(CommandFailure) -> ExecutionView {
+        var (log, block) = (FollowLog(isUnderWay: isUnderWay), LiveBlock(environment))
+        var patience = Patience(environment)
+        var next = 0
+        while true {
+            do throws(CommandFailure) {
+                let progress = try await cluster.ask(.execution(id, outputFrom: next))
+                // Another leader has only the end of the earlier output, and counts from its own beginning.
+                next = progress.nextOutput
+                patience.reset()
+                let view = progress.view
+                let lines = log.take(view, progress.output)
+                guard view.state != .ended else { return end(view, lines, &block) }
+                if !isSilent { block.show(ExecutionText.lines(view), below: lines) }
+            } catch {
+                block.clear()
+                try patience.bear(error, isSilent: isSilent)
+            }
+            do throws(CommandFailure) {
+                try await environment.wait(Self.pause)
+            } catch {
+                let advice = "continue with: holdfast executions follow \(id)"
+                throw CommandFailure(.failed, "stopped watching, \(id) goes on; \(advice)")
+            }
+        }
+    }
+
+    /// Follows an execution until it ends, and shows programs how.
+    ///
+    /// - Throws: also where it has failed.
+    func report(_ id: ExecutionID, isUnderWay: Bool = false) async throws(CommandFailure) {
+        let view = try await follow(id, isUnderWay: isUnderWay)
+        if isSilent { environment.terminal.write(try JSONText.text(of: view) + "\n") }
+        guard !view.isGood else { return }
+        var failure = CommandFailure(.failed, ExecutionText.ending(view).plain)
+        failure.isShown = true
+        throw failure
+    }
+
+    private func end(_ view: ExecutionView, _ lines: [StyledText], _ block: inout LiveBlock) -> ExecutionView {
+        guard !isSilent else { return view }
+        block.show([], below: lines)
+        environment.print(ExecutionText.ending(view))
+        return view
+    }
+
+    private static let pause = Duration.milliseconds(250)
+}
+
+/// Lines at the bottom of a terminal that are redrawn in place, while what is printed scrolls away above them.
+///
+/// In a pipe there is no such place: only what is printed appears.
+private struct LiveBlock {
+    private let environment: CommandEnvironment
+    private var height = 0
+
+    init(_ environment: CommandEnvironment) { self.environment = environment }
+
+    /// Prints lines above the block and redraws the block.
+    mutating func show(_ block: [StyledText], below lines: [StyledText]) {
+        guard environment.terminal.isInteractive else { return environment.print(lines) }
+        let size = environment.terminal.size
+        // A block that does not fit could not be found again.
+        let visible = block.suffix(max(0, size.rows - 1)).map { $0.clipped(to: size.columns) }
+        let text = (lines + visible).map { $0.rendered(inColour: environment.isOutputColoured) + "\n" }.joined()
+        environment.terminal.write(eraser + text)
+        height = visible.count
+    }
+
+    /// Erases the block.
+    mutating func clear() {
+        guard height > 0 else { return }
+        environment.terminal.write(eraser)
+        height = 0
+    }
+
+    /// CPL and ED (ECMA-48, 8.3.13 and 8.3.39).
+    private var eraser: String { height > 0 ? "\u{1B}[\(height)F\u{1B}[J" : "" }
+}

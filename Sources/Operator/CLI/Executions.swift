@@ -1,0 +1,145 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast executions`.
+struct ExecutionsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "executions",
+        abstract: "Lists executions; shows, follows, aborts or repairs one.",
+        discussion: """
+            An execution is one run of a runbook. Without a subcommand it lists them.
+            """,
+        subcommands: [
+            ExecutionsListCommand.self, ExecutionsShowCommand.self, ExecutionsFollowCommand.self,
+            ExecutionsAbortCommand.self, ExecutionsRetryCommand.self, ExecutionsSkipCommand.self,
+        ],
+        defaultSubcommand: ExecutionsListCommand.self
+    )
+}
+
+/// `holdfast executions list`, and `holdfast executions` alone.
+private struct ExecutionsListCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Lists executions of runbooks.",
+        discussion: """
+            Use it to find the id of an execution that waits for you. The column WAITING FOR says what for.
+            """
+    )
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let views = try await connection.cluster(in: environment).ask(.executions)
+        try output.show(views, in: environment, as: ExecutionText.lines(views))
+    }
+}
+
+/// `holdfast executions show`.
+private struct ExecutionsShowCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show",
+        abstract: "Shows the steps of an execution and the latest output of its hooks.",
+        discussion: """
+            Use it when a step has failed: it shows the reason of each step, and what the execution waits for.
+            """
+    )
+
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let progress = try await connection.cluster(in: environment).ask(.execution(execution, outputFrom: 0))
+        let space = progress.output.isEmpty ? [] : [StyledText()]
+        let lines = ExecutionText.lines(progress.view) + space + progress.output.map(FollowLog.line)
+        try output.show(progress, in: environment, as: lines)
+    }
+}
+
+/// `holdfast executions follow`.
+private struct ExecutionsFollowCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "follow",
+        abstract: "Shows the progress of an execution until it ends; ends with exit code 1 if it failed.",
+        discussion: """
+            Ctrl-C stops watching only: the execution goes on. What hooks printed before is in holdfast executions show.
+            """
+    )
+
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        let follower = ExecutionFollower(cluster, isSilent: output.output == .json, in: environment)
+        try await follower.report(execution, isUnderWay: true)
+    }
+}
+
+/// `holdfast executions abort`.
+private struct ExecutionsAbortCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "abort",
+        abstract: "Aborts an execution: stops running steps and starts no more.",
+        discussion: """
+            The application is not moved back. Where the execution only prepares a move, it stays where it is. If the step \
+            activate has not run yet, no region is active and /active answers 503: finish the move with holdfast failover \
+            and --to, or move the application elsewhere with holdfast switchover.
+
+            An aborted execution cannot be resumed.
+            """
+    )
+
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .abort(execution, reason: reason.reason) }
+}
+
+/// `holdfast executions retry`.
+private struct ExecutionsRetryCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "retry",
+        abstract: "Retries a step that has failed or is in doubt.",
+        discussion: """
+            Remove the cause first. The step gets all its tries again, and the runbook goes on when it succeeds. If \
+            the step is in doubt, look at the host first: it may have taken effect already.
+            """
+    )
+
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
+    @Argument(help: "The step's id in the runbook.") var step: StepID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .retry(execution, step: step, reason: reason.reason) }
+}
+
+/// `holdfast executions skip`.
+private struct ExecutionsSkipCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "skip",
+        abstract: "Skips a step that has failed or is in doubt, and goes on.",
+        discussion: """
+            Use it after you have done the step's work by hand, or if it is not needed. The steps after it run as if \
+            it had succeeded. A skipped step cannot be run later.
+            """
+    )
+
+    @Argument(help: "The execution, such as shop-1; holdfast executions lists them.") var execution: ExecutionID
+    @Argument(help: "The step's id in the runbook.") var step: StepID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .skip(execution, step: step, reason: reason.reason) }
+}

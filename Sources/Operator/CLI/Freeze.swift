@@ -1,0 +1,53 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+
+/// `holdfast freeze`.
+struct FreezeCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "freeze",
+        abstract: "Stops automatic actions and new moves, of one application or of all.",
+        discussion: """
+            Use it during maintenance that Holdfast could take for a failure. While it is frozen, no failover, \
+            runbook or drill starts, even if the active region fails. What is already running goes on, except \
+            drills. Leases, fences, checks and pages go on too, so customers notice nothing.
+
+            To undo: holdfast unfreeze, or let --for run out.
+            """
+    )
+
+    @Argument(help: "The application; by default all.") var application: ApplicationID?
+    @OptionGroup var reason: ReasonOptions
+    @Option(name: .customLong("for"), help: "For how long, for example 2h; by default until holdfast unfreeze.")
+    var duration: DurationArgument?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand {
+        .freeze(
+            application: application,
+            reason: reason.reason,
+            duration: duration?.duration
+        )
+    }
+}
+
+/// `holdfast unfreeze`.
+struct UnfreezeCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "unfreeze",
+        abstract: "Ends a freeze: automatic actions and moves are possible again.",
+        discussion: """
+            If the active region has failed meanwhile, an automatic failover may start at once. A freeze of \
+            everything and the freeze of one application end separately.
+            """
+    )
+
+    @Argument(help: "The application; by default ends a freeze of everything.") var application: ApplicationID?
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .unfreeze(application: application, reason: reason.reason) }
+}

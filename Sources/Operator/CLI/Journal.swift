@@ -1,0 +1,235 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Ports
+
+/// `holdfast journal`.
+struct JournalCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "journal",
+        abstract: "Shows the latest records; checks, exports and imports a stopped controller's journal.",
+        discussion: """
+            The journal has everything that was decided and done, and by whom. verify, export and import work on a \
+            stopped controller's host.
+            """,
+        subcommands: [
+            JournalTailCommand.self, JournalVerifyCommand.self, JournalExportCommand.self, JournalImportCommand.self,
+        ]
+    )
+}
+
+/// `holdfast journal tail`.
+private struct JournalTailCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "tail",
+        abstract: "Shows the latest records of the journal.",
+        discussion: """
+            Each record has its position, time, term and what was decided or done. With --follow it also waits while \
+            there is no leader.
+            """
+    )
+
+    @Flag(help: "Keep running and show new records.") var follow = false
+    @Option(name: .customShort("n"), help: ArgumentHelp("How many records to show.", valueName: "count")) var count = 20
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func validate() throws {
+        guard (0...1000).contains(count) else { throw ValidationError("-n must be from 0 to 1000") }
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        guard follow else {
+            let records = Array(try await cluster.lastRecords(max(1, count)).suffix(count))
+            return try output.show(records, in: environment, as: JournalText.lines(records, environment.times))
+        }
+        // The records after an outage are the most interesting ones, so it never gives up.
+        var patience = Patience(environment, longest: nil)
+        var last: JournalPosition?
+        while !Task.isCancelled {
+            do throws(CommandFailure) {
+                let records = try await next(after: last, of: cluster)
+                patience.end()
+                try show(last == nil ? records.suffix(count) : records, in: environment)
+                last = records.last?.position ?? last ?? 0
+            } catch {
+                try patience.bear(error, isSilent: false)
+            }
+            // It runs until it is stopped.
+            guard (try? await environment.wait(Self.pause)) != nil else { return }
+        }
+    }
+
+    private func next(after last: JournalPosition?, of cluster: Cluster) async throws(CommandFailure) -> [JournalRecord]
+    {
+        guard let last else { return try await cluster.lastRecords(max(1, count)) }
+        return try await cluster.ask(.journal(after: last, limit: Self.recordsAtOnce))
+    }
+
+    /// While it follows, one JSON object a record: a list would have no end.
+    private func show(_ records: [JournalRecord], in environment: CommandEnvironment) throws(CommandFailure) {
+        switch output.output {
+        case .text: environment.print(JournalText.lines(records, environment.times))
+        case .json:
+            for record in records { environment.terminal.write(try JSONText.line(of: record) + "\n") }
+        }
+    }
+
+    private static let pause = Duration.milliseconds(500)
+    private static let recordsAtOnce = 500
+}
+
+/// Records of the journal as lines.
+private enum JournalText {
+    static func lines(_ records: [JournalRecord], _ times: TimeText) -> [StyledText] {
+        records.map { record in
+            StyledText("\(record.position)", .faint) + "  " + StyledText(times.clock(record.at))
+                + StyledText("  term \(record.term)  ", .faint) + StyledText(record.event.summary)
+        }
+    }
+}
+
+extension Cluster {
+    /// The last records of the journal, oldest first.
+    ///
+    /// A controller only tells what follows a position. Positions have no gaps, so the end is found by doubling and
+    /// halving: some 2 log₂ n questions.
+    func lastRecords(_ count: Int) async throws(CommandFailure) -> [JournalRecord] {
+        var before: UInt64 = 0
+        var beyond: UInt64 = 1
+        while try await hasRecord(after: beyond) { (before, beyond) = (beyond, beyond * 2) }
+        while beyond - before > 1 {
+            let middle = before + (beyond - before) / 2
+            if try await hasRecord(after: middle) { before = middle } else { beyond = middle }
+        }
+        // The last record is the one after `before`, unless more have come meanwhile: those are part of the answer.
+        let wanted = UInt64(count)
+        let start = before + 1 > wanted ? before + 1 - wanted : 0
+        let records = try await ask(.journal(after: JournalPosition(start), limit: count + Self.lateComers))
+        return records.suffix(count)
+    }
+
+    private func hasRecord(after position: UInt64) async throws(CommandFailure) -> Bool {
+        try await !ask(.journal(after: JournalPosition(position), limit: 1)).isEmpty
+    }
+
+    /// How many records may come while the end is looked for.
+    private static let lateComers = 100
+}
+
+/// `holdfast journal verify`: works on a stopped controller's directory.
+private struct JournalVerifyCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "verify",
+        abstract: "Checks every record of a stopped controller's journal; ends with exit code 1 if it is damaged.",
+        discussion: """
+            It changes nothing. Stop the controller first: the other controllers go on.
+            """
+    )
+
+    @Option(help: "The controller's data directory.") var dataDir = "/var/lib/holdfast/controller"
+    @Option(help: ArgumentHelp("Also check that etcd's journal continues this one.", valueName: "controller.yaml"))
+    var etcd: String?
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let check: JournalCheck
+        do throws(PortError) {
+            check = try verify(try environment.openJournal(dataDir), in: environment)
+        } catch {
+            throw CommandFailure(.failed, error.message)
+        }
+        if let damage = check.damage {
+            let hint =
+                "save the undamaged records with: holdfast journal export --data-dir \(dataDir) FILE, and restore a backup"
+            throw CommandFailure(.failed, "\(damage); good up to record \(check.lastGood). To repair, \(hint)")
+        }
+        var lines = [StyledText("good up to the last record, \(check.lastGood)", .good)]
+        if let etcd {
+            let last = try await continuation(in: etcd, environment)
+            lines.append(StyledText("etcd continues it up to record \(last)", .good))
+        }
+        try output.show(check, in: environment, as: lines)
+    }
+
+    private func continuation(
+        in etcd: String,
+        _ environment: CommandEnvironment
+    ) async throws(CommandFailure) -> JournalPosition {
+        do throws(PortError) {
+            return try await environment.openJournal(dataDir).verifyContinuation(inEtcdOf: etcd)
+        } catch {
+            throw CommandFailure(.failed, error.message)
+        }
+    }
+
+    private func verify(
+        _ journal: any StoppedJournal,
+        in environment: CommandEnvironment
+    ) throws(PortError) -> JournalCheck {
+        var progress = Progress(environment)
+        return try journal.verify { position throws(PortError) in
+            guard !Task.isCancelled else { throw PortError(.unavailable, "stopped at record \(position)") }
+            progress.show("record \(position)")
+        }
+    }
+}
+
+/// `holdfast journal export`: works on a stopped controller's directory.
+private struct JournalExportCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "export",
+        abstract: "Exports the undamaged records of a stopped controller's journal to a new file.",
+        discussion: """
+            Use it when the store is damaged or lost and there is no newer backup. holdfast restore reads the file, \
+            which has one JSON object a line. The journal itself is not changed.
+            """
+    )
+
+    @Argument(help: "The new file.") var file: String
+    @Option(help: "The controller's data directory.") var dataDir = "/var/lib/holdfast/controller"
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let check: JournalCheck
+        do throws(PortError) {
+            check = try environment.openJournal(dataDir).export(to: file)
+        } catch {
+            throw CommandFailure(.failed, error.message)
+        }
+        let line = StyledText("\(file) has the records up to \(check.lastGood)")
+        try output.show(check, in: environment, as: [line])
+        if let damage = check.damage { environment.warn("\(damage); the records after it were left out") }
+    }
+}
+
+/// `holdfast journal import`: works on a stopped controller's directory, or makes one.
+private struct JournalImportCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "import",
+        abstract: "Fills an empty data directory with the journal's old records, which etcd no longer has.",
+        discussion: """
+            Use it when a new controller reports that its data directory lacks old records. Run it on that \
+            controller's host, while the controller is stopped. The other controllers, leases and customers are not \
+            affected.
+            """
+    )
+
+    @Argument(help: "A file from holdfast backup or holdfast journal export.") var file: String
+    @Option(help: "The controller's data directory; it may be missing.") var dataDir = "/var/lib/holdfast/controller"
+    @Option(help: ArgumentHelp("The id of this controller.", valueName: "id")) var controller: ControllerID
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let last: JournalPosition
+        do throws(PortError) {
+            last = try environment.openJournal(dataDir).seed(from: file, of: controller)
+        } catch {
+            throw CommandFailure(.failed, error.message)
+        }
+        let line = StyledText("\(dataDir) has the records up to \(last); start the controller \(controller) now")
+        try output.show(JournalCheck(lastGood: last, damage: nil), in: environment, as: [line])
+    }
+}

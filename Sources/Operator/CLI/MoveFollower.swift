@@ -1,0 +1,160 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// Follows a move from its preparation and its proposal through the commit to the end of its runbook.
+struct MoveFollower {
+    private let cluster: Cluster
+    private let isSilent: Bool
+    private let environment: CommandEnvironment
+
+    init(_ cluster: Cluster, isSilent: Bool, in environment: CommandEnvironment) {
+        self.cluster = cluster
+        self.isSilent = isSilent
+        self.environment = environment
+    }
+
+    /// - Returns: the execution as it ended; `nil` if the epoch has moved and no runbook runs.
+    /// - Throws: when the move does not happen, with the reason.
+    func follow(_ move: MoveView, orderedAs kind: MoveRequest.Kind) async throws(CommandFailure) -> ExecutionView? {
+        if let preparation = move.preparation { try await finish(preparation, of: move, kind) }
+        var patience = Patience(environment)
+        var told: StyledText?
+        var committedAt: Instant?
+        while true {
+            do throws(CommandFailure) {
+                let stage = MoveStage(of: move, in: try await cluster.answerAndFailure(to: .status).view)
+                patience.reset()
+                if let line = stage.line, line != told { tell(line, &told) }
+                switch stage {
+                case .running(let id): return try await follow(id)
+                case .closed: throw await refusal(of: move)
+                case .committed(let epoch):
+                    if let id = try await execution(of: move, epoch) { return try await follow(id) }
+                    let now = environment.time.now.instant
+                    committedAt = committedAt ?? now
+                    if let start = committedAt, now - start > Self.longestStart { return nil }
+                case .proposed, .unknown: break
+                }
+            } catch {
+                try patience.bear(error, isSilent: isSilent)
+            }
+            try await pause(move)
+        }
+    }
+
+    /// Until this succeeds nothing is fenced.
+    private func finish(
+        _ preparation: ExecutionID,
+        of move: MoveView,
+        _ kind: MoveRequest.Kind
+    ) async throws(CommandFailure) {
+        let execution = try await follow(preparation)
+        guard !execution.isGood else { return }
+        // Nothing else stops a preparation of which every step is done.
+        let isDenied = execution.outcome == .aborted && execution.steps.allSatisfy(\.state.isGood)
+        let next = "holdfast \(kind.rawValue) \(move.application) --to \(execution.target) --reason …"
+        throw CommandFailure(
+            isDenied ? .refused : .failed,
+            """
+            \(move.application) was left active in \(move.source), nothing was fenced: \
+            \(execution.reason ?? "see holdfast status"); to try again: \(next)
+            """,
+            view: .execution(execution, output: [], nextOutput: 0)
+        )
+    }
+
+    private func tell(_ line: StyledText, _ told: inout StyledText?) {
+        told = line
+        if !isSilent { environment.print(line) }
+    }
+
+    private func follow(_ id: ExecutionID) async throws(CommandFailure) -> ExecutionView {
+        try await ExecutionFollower(cluster, isSilent: isSilent, in: environment).follow(id)
+    }
+
+    /// The runbook may have ended between two looks.
+    private func execution(of move: MoveView, _ epoch: Epoch) async throws(CommandFailure) -> ExecutionID? {
+        try await cluster.ask(.executions).last { $0.application == move.application && $0.epoch == epoch }?.id
+    }
+
+    /// Why the proposal was closed stands in the journal.
+    private func refusal(of move: MoveView) async -> CommandFailure {
+        let records = (try? await cluster.lastRecords(Self.recordsToSearch)) ?? []
+        let opened = records.reversed().lazy.compactMap { record -> ProposalNumber? in
+            guard case .failover(.proposalOpened(let proposal)) = record.event, proposal.isOf(move) else { return nil }
+            return proposal.number
+        }.first
+        let reason = records.reversed().lazy.compactMap { record -> String? in
+            guard case .failover(.proposalClosed(move.application, let number, let reason)) = record.event else {
+                return nil
+            }
+            return number == move.proposal ?? opened ? reason : nil
+        }.first
+        let text = reason ?? "see holdfast status and holdfast journal tail"
+        return CommandFailure(.refused, "\(move.application) stays in \(move.source), the proposal has ended: \(text)")
+    }
+
+    private func pause(_ move: MoveView) async throws(CommandFailure) {
+        do throws(CommandFailure) {
+            try await environment.wait(Self.pause)
+        } catch {
+            let text = "stopped watching, the move of \(move.application) goes on; see holdfast status --watch"
+            throw CommandFailure(.failed, text)
+        }
+    }
+
+    private static let pause = Duration.milliseconds(250)
+    /// The leader starts the runbook with the commit. If there is none after the time of an election, none will come.
+    private static let longestStart = Duration.seconds(10)
+    private static let recordsToSearch = 100
+}
+
+/// How far an ordered move is, as the cluster's status tells.
+private enum MoveStage: Hashable, Sendable {
+    /// The proposal stands: controllers vote as soon as no guardian can write any more.
+    case proposed(Proposal)
+    /// The epoch has moved; its runbook is not open, either not yet or not any more.
+    case committed(Epoch)
+    case running(ExecutionID)
+    /// The proposal was closed and the epoch has not moved.
+    case closed
+    /// This controller knows nothing of the application.
+    case unknown
+
+    init(of move: MoveView, in status: StatusView) {
+        guard let application = status.applications.first(where: { $0.application == move.application }) else {
+            self = .unknown
+            return
+        }
+        if application.epoch > move.epoch {
+            let execution = status.openExecutions.first { $0.application == move.application && $0.epoch > move.epoch }
+            self = execution.map { .running($0.id) } ?? .committed(application.epoch)
+        } else if let proposal = application.openProposal, proposal.isOf(move) {
+            self = .proposed(proposal)
+        } else {
+            self = .closed
+        }
+    }
+
+    /// The line to print when the stage is reached.
+    var line: StyledText? {
+        switch self {
+        case .proposed(let proposal):
+            StyledText(
+                "proposal \(proposal.number) is open: waiting until \(proposal.source) is fenced",
+                .accent
+            )
+        case .committed(let epoch): StyledText("epoch \(epoch) is committed", .good)
+        case .running, .closed, .unknown: nil
+        }
+    }
+}
+
+extension Proposal {
+    /// Whether the move is proposed by it. The number of one that follows a preparation was not known when the move was ordered.
+    fileprivate func isOf(_ move: MoveView) -> Bool {
+        number == move.proposal || preparation != nil && preparation == move.preparation
+    }
+}

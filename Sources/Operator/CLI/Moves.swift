@@ -1,0 +1,245 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// A command that moves an application to another region.
+protocol MoveCommand: RunnableCommand, OperatorCommandSource {
+    static var kind: MoveRequest.Kind { get }
+    var options: MoveOptions { get }
+}
+
+extension MoveCommand {
+    var output: OutputOptions { options.output }
+    var order: OperatorCommand { .move(move) }
+
+    var move: MoveRequest {
+        MoveRequest(
+            kind: Self.kind,
+            application: options.application,
+            target: options.to,
+            reason: options.reason.reason,
+            acceptedLoss: options.acceptLoss?.duration,
+            overrides: options.overrides.flatMap(\.gates),
+            dryRun: options.dryRun
+        )
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try await options.run(move, in: environment)
+    }
+}
+
+/// `holdfast failover`.
+struct FailoverCommand: MoveCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "failover",
+        abstract: "Moves an application away from a region that has failed.",
+        discussion: """
+            Use it when the active region has failed and the application was not moved automatically. The \
+            controllers first wait until every lease of the old region has ended and its fences have closed, so that \
+            two regions never write at once. Customers can write again when the runbook has opened the new region. \
+            Data that the new region does not have yet is lost.
+
+            If the target of a move is lost before the old primary has rejoined, --override old-primary rolls the \
+            move back: the old primary takes writes again. holdfast status shows the whole command, and its risk.
+
+            Run it with --dry-run first: it shows the steps, the possible loss, and the gates that deny the move. To \
+            undo: holdfast failback, when the old region is healthy.
+            """
+    )
+
+    @OptionGroup var options: MoveOptions
+
+    static let kind = MoveRequest.Kind.failover
+}
+
+/// `holdfast switchover`.
+struct SwitchoverCommand: MoveCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "switchover",
+        abstract: "Moves an application between two healthy regions, for example for maintenance.",
+        discussion: """
+            Customers cannot write from the moment when the old region is fenced until the runbook has opened the \
+            new one. Steps with prepares: true run before that: if one fails, the application stays where it is.
+
+            Run it with --dry-run first: it shows the steps, the possible loss, and the gates that deny the move.
+
+            To undo: holdfast failback, or switchover again.
+            """
+    )
+
+    @OptionGroup var options: MoveOptions
+
+    static let kind = MoveRequest.Kind.switchover
+}
+
+/// `holdfast failback`.
+struct FailbackCommand: MoveCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "failback",
+        abstract: "Moves an application back to its home region.",
+        discussion: """
+            Use it when the home region (role: active in the plan) is healthy again. Customers cannot write from the \
+            moment when the current region is fenced until the runbook has opened the home region. After a failover \
+            with PostgreSQL it is denied until the old primary is a standby again.
+
+            Run it with --dry-run first. To undo: holdfast switchover.
+            """
+    )
+
+    @OptionGroup var options: MoveOptions
+
+    static let kind = MoveRequest.Kind.failback
+}
+
+/// What every move needs, and how it goes on after it was ordered.
+struct MoveOptions: ParsableArguments {
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+
+    @Argument(help: .hidden) var others: [String] = []
+
+    @Option(help: "The target region; by default that of the most advanced standby, or the first in the plan.")
+    var to: RegionID?
+
+    @OptionGroup var reason: ReasonOptions
+
+    @Option(help: "The greatest loss of data that you accept, for example 22m.")
+    var acceptLoss: DurationArgument?
+
+    @Option(
+        name: .customLong("override"),
+        help: ArgumentHelp(
+            "Gates to override, separated by commas: target-health, readiness, unknown-loss, old-primary.",
+            valueName: "gates"
+        )
+    )
+    var overrides: [OverrideArgument] = []
+
+    @Flag(help: "Show what would happen and what denies it, and change nothing.")
+    var dryRun = false
+
+    @Flag(inversion: .prefixedNo, help: "Show the progress until the move ends.")
+    var follow = true
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    /// A region alone could be the one to leave, or the one to go to.
+    func validate() throws {
+        guard let first = others.first else { return }
+        throw ValidationError("\(first) is one word too many; write --to REGION for the region to move to")
+    }
+
+    func run(_ order: MoveRequest, in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        let answer = try await send(order, to: cluster, in: environment)
+        guard case .move(let move) = answer.body else { throw .otherVersion }
+        if output.output == .text { environment.print(MoveText.lines(move)) }
+        guard follow, !dryRun else { return try output.confirm(answer, in: environment) }
+        try await output.follow(move, orderedAs: order.kind, answer, from: cluster, in: environment)
+    }
+
+    /// A denied move shows what it would have been: the denials are the answer.
+    private func send(
+        _ order: MoveRequest,
+        to cluster: Cluster,
+        in environment: CommandEnvironment
+    ) async throws(CommandFailure) -> OperatorAnswer {
+        do throws(CommandFailure) {
+            return try await cluster.send(.move(order))
+        } catch {
+            guard output.output == .text, case .move(let move) = error.view, !move.denials.isEmpty else { throw error }
+            environment.print(MoveText.lines(move))
+            throw CommandFailure(error.outcome, "the move is denied, nothing was changed")
+        }
+    }
+}
+
+extension OutputOptions {
+    /// Shows a move that has begun until it ends, and throws if it did not go well.
+    func follow(
+        _ move: MoveView,
+        orderedAs kind: MoveRequest.Kind,
+        _ answer: OperatorAnswer,
+        from cluster: Cluster,
+        in environment: CommandEnvironment
+    ) async throws(CommandFailure) {
+        if output == .text { environment.print(StyledText(answer.message)) }
+        let follower = MoveFollower(cluster, isSilent: output == .json, in: environment)
+        let execution = try await follower.follow(move, orderedAs: kind)
+        if let execution, !execution.isGood {
+            throw CommandFailure(
+                .failed,
+                ExecutionText.ending(execution).plain,
+                view: .execution(execution, output: [], nextOutput: 0)
+            )
+        }
+        guard output == .json else { return }
+        let view = execution.map { OperatorView.execution($0, output: [], nextOutput: 0) } ?? .move(move)
+        try confirm(OperatorAnswer(.done, answer.message, body: view), in: environment)
+    }
+}
+
+/// `holdfast approve`.
+struct ApproveCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "approve",
+        abstract: #"Answers "yes" to an open question of a runbook or scenario."#,
+        discussion: """
+            A scenario with mode: approval then starts, and a runbook that waits at an approval step goes on. This \
+            may move the application: read the question in holdfast status first. An approval cannot be taken back; \
+            what it started can be aborted with holdfast executions abort.
+            """
+    )
+
+    @Argument(help: "The question, such as Q-1; holdfast status lists the open ones.") var question: QuestionID
+    @Option(help: "The reason, for the journal.") var reason = "no reason given"
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .answer(question, isApproved: true, reason: reason) }
+}
+
+/// `holdfast reject`.
+struct RejectCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "reject",
+        abstract: #"Answers "no" to an open question of a runbook or scenario."#,
+        discussion: """
+            A scenario with mode: approval does not start, and an approval step fails. The application stays where \
+            it is. You can still move it later with holdfast failover.
+            """
+    )
+
+    @Argument(help: "The question, such as Q-1; holdfast status lists the open ones.") var question: QuestionID
+    @Option(help: "The reason, for the journal.") var reason = "no reason given"
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .answer(question, isApproved: false, reason: reason) }
+}
+
+/// `holdfast declare`.
+struct DeclareCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "declare",
+        abstract: "Declares where an application is active, after a restore.",
+        discussion: """
+            Find out first where customers' writes went last and where the newest data is. The command moves \
+            nothing. As soon as all older leases have ended, the region that you name gets leases, so that customers \
+            can write there, and DNS is pointed at it.
+
+            To undo: holdfast switchover.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Option(help: ArgumentHelp("The region in which it is active.", valueName: "region")) var active: RegionID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .declare(application: application, active: active, reason: reason.reason) }
+}

@@ -1,0 +1,63 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast notify`.
+struct NotifyCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "notify",
+        abstract: "Tests the channels by which people are told, and shows who is told what.",
+        discussion: """
+            A channel is one way to tell people, such as PagerDuty or Slack. It stands in the plan.
+            """,
+        subcommands: [NotifyTestCommand.self, NotifyPreviewCommand.self]
+    )
+}
+
+/// `holdfast notify test`.
+private struct NotifyTestCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "test",
+        abstract: "Sends a page over one channel, marked as a test.",
+        discussion: """
+            It wakes the people that a real page would wake. The page ends by itself a minute later. Nothing else happens.
+            """
+    )
+
+    @Argument(help: "The channel, as under communications.channels in the plan.") var channel: ChannelID
+    @Option(help: "The application whose plan has it; needed where plans differ.") var application: ApplicationID?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .testChannel(channel, application: application) }
+}
+
+/// `holdfast notify preview`: works without a controller.
+private struct NotifyPreviewCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "preview",
+        abstract: "Shows who would be told what, and when, while customers are without the application.",
+        discussion: """
+            It reads the plan's file, and sends nothing. It needs no controller.
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        guard let plan = findings.plan, !findings.hasErrors else {
+            throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
+        }
+        let messages = PlannedMessage.all(of: plan)
+        var table = Table("AFTER", "WHO", "WHAT")
+        for message in messages {
+            let text = StyledText.lines(of: message.text)
+            table.add(lines: [[StyledText(message.after)], [StyledText(message.to)], text])
+        }
+        try output.show(messages, in: environment, as: table.lines())
+    }
+}

@@ -1,0 +1,405 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import PlanFile
+import Ports
+import Reports
+import Runbook
+
+/// `holdfast plan`.
+struct PlanCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "plan",
+        abstract: "Checks, applies, compares, shows and prints plans.",
+        discussion: """
+            A plan is the YAML file that says how one application is watched and recovered.
+            """,
+        subcommands: [
+            PlanKindsCommand.self, PlanLintCommand.self, PlanCheckCommand.self, PlanApplyCommand.self,
+            PlanDiffCommand.self,
+            PlanShowCommand.self, PlanHistoryCommand.self,
+            PlanRenderCommand.self, PlanReviewCommand.self, PlanIAMCommand.self,
+        ]
+    )
+}
+
+/// `holdfast plan kinds`: works without a controller.
+private struct PlanKindsCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "kinds",
+        abstract: "Lists what a plan can use after uses:, and the parameters of each.",
+        discussion: """
+            It needs no controller. Name a kind to see its parameters: holdfast plan kinds dns.failover
+            """
+    )
+
+    @Argument(help: "Show the parameters of this one, such as postgres.promote.") var name: String?
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let kinds = KindView.all.filter { name == nil || $0.name == name }
+        guard !kinds.isEmpty else {
+            let name = name ?? ""
+            let remedy = name.suggestion(among: KindView.all.map(\.name)) ?? "see holdfast plan kinds"
+            throw CommandFailure(.usage, "unknown kind \"\(name)\"; \(remedy)")
+        }
+        try output.show(kinds, in: environment, as: name == nil ? KindText.overview(kinds) : KindText.details(kinds))
+    }
+}
+
+/// What can stand after `uses:` in a plan.
+private struct KindView: Encodable {
+    struct ParameterView: Encodable {
+        let name: String
+        let isRequired: Bool
+        let type: String
+        let meaning: String
+    }
+
+    /// What it is: a step, a check, a DNS provider or a channel.
+    let noun: String
+    let name: String
+    let meaning: String
+    let parameters: [ParameterView]
+    /// Sets of parameters of which exactly one is to be given.
+    let alternatives: [[String]]
+
+    static let all =
+        views(StepKind.self) + views(CheckKind.self) + views(DNSProviderKind.self) + views(ChannelKind.self)
+
+    private static func views<SomeKind: Kind>(_: SomeKind.Type) -> [KindView] { SomeKind.allCases.map { KindView($0) } }
+
+    private init(_ kind: some Kind) {
+        noun = type(of: kind).noun
+        name = kind.rawValue
+        let entry = kind.entry
+        meaning = entry.meaning
+        parameters = entry.parameters.map {
+            ParameterView(name: $0.name, isRequired: $0.isRequired, type: $0.type.text, meaning: $0.meaning)
+        }
+        alternatives = entry.alternatives
+    }
+}
+
+/// What can stand after `uses:` in a plan, as lines.
+private enum KindText {
+    static func overview(_ kinds: [KindView]) -> [StyledText] {
+        var table = Table("", "USES", "MEANING")
+        for kind in kinds {
+            table.add(StyledText(kind.noun, .faint), StyledText(kind.name, .strong), StyledText(kind.meaning))
+        }
+        return table.lines()
+    }
+
+    static func details(_ kinds: [KindView]) -> [StyledText] {
+        kinds.flatMap { kind in
+            [StyledText("\(kind.noun) ", .faint) + StyledText(kind.name, .strong) + StyledText(": \(kind.meaning)")]
+                + parameters(of: kind)
+        }
+    }
+
+    private static func parameters(of kind: KindView) -> [StyledText] {
+        guard !kind.parameters.isEmpty else { return [StyledText("  no parameters", .faint)] }
+        var table = Table("WITH", "", "VALUE", "MEANING")
+        for parameter in kind.parameters {
+            table.add(
+                StyledText(parameter.name),
+                parameter.isRequired ? StyledText("required", .accent) : StyledText(),
+                StyledText(parameter.type),
+                StyledText(parameter.meaning)
+            )
+        }
+        let choices = kind.alternatives.map { $0.joined(separator: " and ") }.joined(separator: ", or ")
+        return table.lines(indent: 2) + (choices.isEmpty ? [] : [StyledText("  required: either \(choices)", .accent)])
+    }
+}
+
+/// `holdfast plan lint`: works without a controller.
+private struct PlanLintCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "lint",
+        abstract: "Checks a plan for mistakes; ends with exit code 1 if there are errors.",
+        discussion: """
+            It needs no controller. Errors keep a plan from being applied, warnings name risks, notes state facts \
+            such as the longest time until a failover. holdfast plan apply --dry-run also checks the plan against \
+            the real agents.
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        try findings.report(on: file, to: environment, as: output.output)
+    }
+}
+
+extension PlanFindings {
+    /// Prints them.
+    ///
+    /// - Throws: if there are errors.
+    fileprivate func report(
+        on file: String,
+        to environment: CommandEnvironment,
+        as form: OutputOptions.Format
+    ) throws(CommandFailure) {
+        switch form {
+        case .text: environment.print(lines)
+        case .json: environment.terminal.write(try JSONText.text(of: self) + "\n")
+        }
+        guard !hasErrors else { throw CommandFailure(.failed, "\(file): \(summary)") }
+        guard form == .text else { return }
+        environment.print(StyledText("\(file) can be applied: \(summary)", .good))
+    }
+}
+
+/// `holdfast plan check`.
+private struct PlanCheckCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "check",
+        abstract: "Checks a plan; with --live also whether its steps would succeed now.",
+        discussion: """
+            Without --live it does what holdfast plan lint does. With --live it also reports what the agents found at their last \
+            look, up to 30 minutes ago: missing rights, replicas, functions, parameters. The controller that answers tries its own \
+            settings for DNS and channels. Nothing is changed. It ends with exit code 1 if a step would fail.
+
+            holdfast ready watches the same for the next failover, and pages.
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @Flag(help: "Also ask the cluster.") var live = false
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        guard live, !findings.hasErrors else {
+            return try findings.report(on: file, to: environment, as: output.output)
+        }
+        let order = OperatorCommand.applyPlan(
+            source: findings.source,
+            fileName: file,
+            reason: "check",
+            dryRun: true,
+            overrides: PlanOverride.allCases
+        )
+        let answer = try await connection.cluster(in: environment).send(order)
+        guard case .planChange(let change) = answer.body else { throw .otherVersion }
+        try output.show(change, in: environment, as: change.findings.map { StyledText($0) })
+        let troubles = change.findings.count { finding in Self.troubles.contains { finding.hasSuffix("[\($0)]") } }
+        guard troubles == 0 else {
+            throw CommandFailure(.failed, "\(file): \(troubles) of these would stop a step now")
+        }
+        guard output.output == .text else { return }
+        environment.print(StyledText("agents and controllers know of nothing that would stop a step now", .good))
+    }
+
+    /// What the plan itself cannot help.
+    private static let troubles = ["failing-hook", "dns-unusable", "channel-unusable"]
+}
+
+/// `holdfast plan apply`.
+private struct PlanApplyCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "apply",
+        abstract: "Applies a plan.",
+        discussion: """
+            A plan with errors is refused, and so is any plan while the application is being moved or repaired. The \
+            application stays in its active region, and its leases go on. The first plan of an application gives its \
+            home region the lease, which opens the fences there.
+
+            To undo: apply the previous file again. holdfast plan show prints the plan that is applied now.
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @OptionGroup var reason: ReasonOptions
+    @Flag(help: "Show what would happen, and change nothing.") var dryRun = false
+    @Option(name: .customLong("override"), help: "Apply it during an outage, though it makes the recovery worse.")
+    var overrides: [PlanOverride] = []
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        guard !findings.hasErrors else {
+            throw CommandFailure(.failed, "\(file) has errors and was not applied:\n\(findings.errors)")
+        }
+        let order = OperatorCommand.applyPlan(
+            source: findings.source,
+            fileName: file,
+            reason: reason.reason,
+            dryRun: dryRun,
+            overrides: overrides.isEmpty ? nil : overrides
+        )
+        let answer = try await connection.cluster(in: environment).send(order)
+        if output.output == .text, case .planChange(let change) = answer.body {
+            let known = Set(change.knownNotes ?? [])
+            let rest = StyledText(
+                "unchanged notes: \(known.count); to read them: holdfast plan check \(ShellText.word(file)) --live",
+                .faint
+            )
+            environment.print(
+                change.findings.filter { !known.contains($0) }.map { StyledText($0) } + (known.isEmpty ? [] : [rest])
+            )
+        }
+        try output.confirm(answer, in: environment)
+    }
+}
+
+/// `holdfast plan show`.
+private struct PlanShowCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show",
+        abstract: "Prints the applied plan as it was written.",
+        discussion: """
+            With --normalised it also has all defaults and the steps that Holdfast adds.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Option(help: "Fail unless this version is the applied one.") var version: PlanVersion?
+    @Flag(help: "Also print all defaults and the steps that Holdfast adds.") var normalised = false
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let view = try await connection.cluster(in: environment).ask(.plan(of: application, version: version))
+        try output.show(view, in: environment, as: lines(of: normalised ? PlanText.text(of: view.plan) : view.source))
+    }
+}
+
+private func lines(of file: String) -> [StyledText] {
+    file.split(separator: "\n", omittingEmptySubsequences: false).dropLast(file.hasSuffix("\n") ? 1 : 0).map {
+        StyledText($0)
+    }
+}
+
+/// `holdfast plan history`.
+private struct PlanHistoryCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "history",
+        abstract: "Lists the versions of a plan with who applied them and why, or prints one.",
+        discussion: """
+            To go back to an earlier version, print it into a file and apply that.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @Argument(help: "Print this version as it was written.") var version: PlanVersion?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        if let version {
+            let view = try await cluster.ask(.pastPlan(of: application, version: version))
+            return try output.show(view, in: environment, as: lines(of: view.source))
+        }
+        let revisions = try await cluster.ask(.planHistory(application))
+        var table = Table("VERSION", "APPLIED", "BY", "REASON")
+        for one in revisions {
+            table.add(
+                StyledText("\(one.version)", .strong),
+                StyledText(environment.times.both(one.at)),
+                StyledText(one.by.rawValue),
+                StyledText(one.reason)
+            )
+        }
+        try output.show(revisions, in: environment, as: table.lines())
+    }
+}
+
+/// `holdfast plan diff`.
+private struct PlanDiffCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "diff",
+        abstract: "Compares a file with the applied plan; comments and formatting do not count.",
+        discussion: """
+            Use it before holdfast plan apply. Defaults count as if they were written out. It changes nothing.
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        guard let plan = findings.plan else {
+            throw CommandFailure(.failed, "\(file) cannot be read:\n\(findings.errors)")
+        }
+        let applied = try await connection.cluster(in: environment).ask(.plan(of: plan.application))
+        let difference = PlanDifference(from: PlanText.text(of: applied.plan), to: PlanText.text(of: plan))
+        let same = StyledText("\(file) is the same as the applied plan, version \(applied.version)")
+        let lines = difference.isEmpty ? [same] : difference.text
+        try output.show(difference, in: environment, as: lines)
+    }
+}
+
+/// `holdfast plan render`: works without a controller.
+private struct PlanRenderCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "render",
+        abstract: "Prints a plan as a document to act by: each scenario with its commands and steps.",
+        discussion: """
+            For who is on call, for auditors, and for the wall. It needs no controller, but for --live. The document is \
+            Markdown, or with --html one page that needs no other file:
+
+            holdfast plan render shop.yaml --html > shop.html
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @Flag(help: "Write HTML.") var html = false
+    @Flag(help: "Ask a controller for the version, the last review and the last drills.") var live = false
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        guard let plan = findings.plan, !findings.hasErrors else {
+            throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
+        }
+        let source = file.split(separator: "/").last.map(String.init) ?? file
+        var record: PlanDocument.Record?
+        if live {
+            record = try await PlanDocument.Record(of: plan.application, from: try connection.cluster(in: environment))
+        }
+        let risks = findings.warnings + PlanDocument.notableRisks(among: Lint.findings(in: plan))
+        let document = PlanDocument(
+            plan: plan,
+            source: source,
+            risks: risks,
+            date: environment.times.now,
+            record: record
+        ).document
+        let text = html ? document.html : document.markdown
+        switch output.output {
+        case .text: environment.terminal.write(text)
+        case .json: environment.terminal.write(try JSONText.text(of: ["document": text]) + "\n")
+        }
+    }
+}
+
+/// `holdfast plan review`.
+private struct PlanReviewCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "review",
+        abstract: "Says that you have reviewed the applied plan of an application.",
+        discussion: """
+            The journal keeps who reviewed which version. holdfast actions shows when the next review is due, as often as the plan \
+            says under reviews.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan.") var application: ApplicationID
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .reviewPlan(application, reason: reason.reason) }
+}

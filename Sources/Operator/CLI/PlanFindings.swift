@@ -1,0 +1,95 @@
+import Client
+import Domain
+import PlanFile
+import Ports
+import Reports
+import Runbook
+
+/// What reading and linting a plan's file has found.
+struct PlanFindings: Encodable {
+    struct Item: Encodable {
+        var severity: String
+        var code: String
+        var path: String
+        var file: String
+        var line: Int
+        var column: Int
+        var message: String
+    }
+
+    private let written: WrittenPlan
+    private let findings: [LocatedFinding]
+
+    var plan: Plan? { written.reading.plan }
+    /// The plan's text as controllers get it.
+    var source: String { written.source }
+
+    /// Reads a plan's file, with the files of its texts, and judges what it says if it can be read.
+    init(file: String) throws(CommandFailure) {
+        let written = WrittenPlan(text: try TextFile.read(file), fileName: file) { path throws(PortError) in
+            do throws(CommandFailure) {
+                return try TextFile.read(path)
+            } catch {
+                throw PortError(.unavailable, error.message)
+            }
+        }
+        findings =
+            written.reading.findings + (written.reading.plan.map { written.locate(Lint.findings(in: $0)) } ?? [])
+        self.written = written
+    }
+
+    /// Other findings about the plan, with their places.
+    func locate(_ findings: [Finding]) -> [LocatedFinding] { written.locate(findings) }
+
+    var hasErrors: Bool { plan == nil || count(.error) > 0 }
+
+    /// How many there are of each severity.
+    var summary: String {
+        guard !findings.isEmpty else { return "no findings" }
+        return Finding.Severity.allCases.compactMap { severity in
+            let count = count(severity)
+            return count > 0 ? "\(count) \(severity.rawValue)\(count == 1 ? "" : "s")" : nil
+        }.joined(separator: ", ")
+    }
+
+    var warnings: [Finding] { findings.map(\.finding).filter { $0.severity == .warning } }
+
+    var lines: [StyledText] { findings.map(Self.line) }
+
+    /// The errors alone, one a line.
+    var errors: String {
+        findings.filter { $0.finding.severity == .error }.map(\.description).joined(separator: "\n")
+    }
+
+    private func count(_ severity: Finding.Severity) -> Int { findings.count { $0.finding.severity == severity } }
+
+    private static func line(_ located: LocatedFinding) -> StyledText {
+        let finding = located.finding
+        return StyledText("\(located.fileName):\(located.place): ", .faint)
+            + StyledText("\(finding.severity.rawValue): ", ink(of: finding.severity))
+            + StyledText(located.message) + StyledText(" [\(finding.code)]", .faint)
+    }
+
+    private static func ink(of severity: Finding.Severity) -> Ink {
+        switch severity {
+        case .error: .bad
+        case .warning: .warning
+        case .note: .accent
+        }
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        let items = findings.map { located in
+            Item(
+                severity: located.finding.severity.rawValue,
+                code: located.finding.code.rawValue,
+                path: located.finding.path.description,
+                file: located.fileName,
+                line: located.place.line,
+                column: located.place.column,
+                message: located.finding.message
+            )
+        }
+        try items.encode(to: encoder)
+    }
+}

@@ -1,0 +1,57 @@
+import AgentFile
+import ArgumentParser
+import Client
+import Domain
+import Reports
+
+/// `holdfast plan iam`: works without a controller.
+struct PlanIAMCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "iam",
+        abstract: "Prints the rights in AWS that controllers and agents need for a plan, and no more.",
+        discussion: """
+            Name the agents' files to see what each agent needs, one after the other. Each answer is a policy of IAM:
+
+            holdfast plan iam shop.yaml --agent east.yaml --agent west.yaml
+
+            If the plan names something that an agent's file lacks, that agent gets no rights for it, and a warning \
+            says so.
+            """
+    )
+
+    @Argument(help: "The plan's file (YAML).") var file: String
+    @Option(name: .customLong("agent"), help: ArgumentHelp("An agent's file; may be repeated.", valueName: "file"))
+    var agents: [String] = []
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let findings = try PlanFindings(file: file)
+        guard let plan = findings.plan, !findings.hasErrors else {
+            throw CommandFailure(.failed, "\(file) has errors:\n\(findings.errors)")
+        }
+        var policies = [NamedPolicy(of: "each controller", AccessPolicy.controllers(of: plan))]
+        var outlines: [(file: String, agent: AgentResources)] = []
+        for path in agents { outlines.append((path, try AgentResources.read(path))) }
+        policies += outlines.map { NamedPolicy(of: $0.file, AccessPolicy.agent($0.agent, in: plan)) }
+        for missing in findings.locate(plan.namesWithoutRights(among: outlines)) {
+            environment.warn("\(missing.fileName):\(missing.place): \(missing.message)")
+        }
+        var lines: [StyledText] = []
+        for named in policies {
+            lines.append(StyledText("\(named.of) needs\(named.policy.isEmpty ? " nothing in AWS" : ":")", .strong))
+            guard !named.policy.isEmpty else { continue }
+            lines += try JSONText.text(of: named.policy).split(separator: "\n").map { StyledText(String($0)) }
+        }
+        try output.show(policies, in: environment, as: lines)
+    }
+
+    private struct NamedPolicy: Encodable {
+        let of: String
+        let policy: AccessPolicy
+
+        init(of name: String, _ policy: AccessPolicy) {
+            of = name
+            self.policy = policy
+        }
+    }
+}

@@ -1,0 +1,55 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+
+/// `holdfast ready`.
+struct ReadyCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "ready",
+        abstract: "Answers whether a failover would succeed now, and if not, why.",
+        discussion: """
+            It looks at the gates, the agents, the databases, DNS and the controllers, and changes nothing. Each reason comes \
+            with the command that ends it. Holdfast looks by itself all the time, and pages when the answer stays no for \
+            5 minutes. It ends with exit code 1 if an application is not ready, or if that is not known yet.
+            """
+    )
+
+    @Argument(help: "The application, as in its plan; by default all.") var application: ApplicationID?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let views = try await connection.cluster(in: environment).ask(.ready).only(application)
+        let lines = views.isEmpty ? [StyledText("no plan is applied", .faint)] : views.flatMap(Self.lines)
+        try output.show(views, in: environment, as: lines)
+        let unready = views.filter { !$0.isReady }
+        guard !views.isEmpty else {
+            throw CommandFailure(.failed, "no plan is applied; next: holdfast plan apply FILE --reason WHY")
+        }
+        guard !unready.isEmpty else { return }
+        let parts = [("not ready for a failover", false), ("not known yet", true)].compactMap { what, isDoubt in
+            let names = unready.filter { $0.obstacles.isEmpty == isDoubt }.map(\.application.rawValue)
+            return names.isEmpty ? nil : "\(what): \(names.joined(separator: ", "))"
+        }
+        var failure = CommandFailure(.failed, parts.joined(separator: "; "))
+        failure.isShown = true
+        throw failure
+    }
+
+    private static func lines(_ view: ReadinessView) -> [StyledText] {
+        let name = StyledText(view.application.rawValue, .strong)
+        let way = StyledText(" · \(view.active) → \(view.target?.rawValue ?? "no region")", .faint)
+        let doubt = view.doubt.map { StyledText("  ? ", .warning) + StyledText("\($0); ask again in a moment") }
+        return [name + way + StyledText(" · ") + answer(view)]
+            + view.obstacles.flatMap { obstacle in
+                [StyledText("  ✗ ", .bad) + StyledText(obstacle.reason)]
+                    + (obstacle.remedy.map { [StyledText("    \($0)", .accent)] } ?? [])
+            } + [doubt].compactMap { $0 } + (view.notes ?? []).flatMap { StyledText.lines(of: "  · \($0)") }
+    }
+
+    private static func answer(_ view: ReadinessView) -> StyledText {
+        if view.isReady { return StyledText("ready", .good) }
+        return view.obstacles.isEmpty ? StyledText("not known yet", .warning) : StyledText("not ready", .bad)
+    }
+}

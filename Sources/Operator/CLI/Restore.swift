@@ -1,0 +1,120 @@
+import ArgumentParser
+import Client
+import Domain
+import Ports
+
+/// `holdfast restore FILE`: runs on the host of a stopped controller.
+struct RestoreCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "restore",
+        abstract: "Restores Holdfast's own data from a backup, while no controller runs.",
+        discussion: """
+            Use it only when the store is lost or damaged. Stop every controller first, so that all fences close, \
+            and run it on the host of each controller. When the controllers run again, every application is held: it \
+            gets no leases and customers cannot write until you say with holdfast declare where it is active.
+
+            It overwrites nothing unless you give --replace, which keeps the old data directory aside.
+            """
+    )
+
+    @Argument(help: "A file from holdfast backup or holdfast journal export.") var file: String
+    @Option(help: ArgumentHelp("The configuration of this host's controller.", valueName: "controller.yaml"))
+    var config = "/etc/holdfast/controller.yaml"
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp("The voting members from now on; by default those of the backup.", valueName: "ids")
+    )
+    var controllers: [ControllerID] = []
+    @Flag(help: "Replace an existing store; the old data directory is kept aside.") var replace = false
+    @Option(help: ArgumentHelp("Your name, for the journal; by default the user's name.", valueName: "name"))
+    var by: OperatorName?
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let order = RestoreRequest(
+            file: file,
+            configuration: config,
+            controllers: controllers,
+            replaces: replace,
+            by: [by ?? environment.user],
+            reason: reason.reason,
+            at: environment.now
+        )
+        let report: RestoreReport
+        do throws(PortError) { report = try await environment.backups.restore(order) } catch {
+            throw CommandFailure(error.code == .conditionFailed ? .refused : .failed, error.message)
+        }
+        try output.show(report, in: environment, as: report.lines)
+    }
+}
+
+extension CommandEnvironment {
+    /// The operator's name, as far as the environment tells it.
+    fileprivate var user: OperatorName {
+        let names = ["SUDO_USER", "USER", "LOGNAME"].compactMap { variables[$0] }.filter { !$0.isEmpty }
+        return OperatorName(names.first ?? "root")
+    }
+}
+
+/// `holdfast break-glass`: runs on the host of a remaining controller.
+struct BreakGlassCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "break-glass",
+        abstract: "Lets a remaining controller go on alone when the quorum is lost for good. Takes two operators.",
+        discussion: """
+            Use it only when the majority of the controllers will never come back. First make sure that everything \
+            that is left of them is off and stays off: otherwise two regions may write at once.
+
+            The controller goes on from its own journal, as the only member. Every application is then held: it gets \
+            no leases and customers cannot write until you say with holdfast declare where it is active. This cannot \
+            be undone.
+            """
+    )
+
+    @Option(help: ArgumentHelp("This controller's configuration, without the old etcd.", valueName: "controller.yaml"))
+    var config = "/etc/holdfast/controller.yaml"
+    @Option(help: ArgumentHelp("An operator's certificate (PEM); give it twice, for two operators.", valueName: "file"))
+    var cert: [String] = []
+    @Option(help: ArgumentHelp("The key of each certificate (PEM), in the same order.", valueName: "file"))
+    var key: [String] = []
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var output: OutputOptions
+
+    func validate() throws {
+        guard cert.count == 2, key.count == 2 else {
+            throw ValidationError("this takes two operators: give --cert and --key for each")
+        }
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let order = BreakGlassRequest(
+            configuration: config,
+            operators: zip(cert, key).map { OperatorFiles(certificate: $0, key: $1) },
+            reason: reason.reason,
+            at: environment.now
+        )
+        let report: RestoreReport
+        do throws(PortError) { report = try await environment.backups.breakGlass(order) } catch {
+            throw CommandFailure(error.code == .conditionFailed ? .refused : .failed, error.message)
+        }
+        try output.show(report, in: environment, as: report.lines)
+    }
+}
+
+extension RestoreReport {
+    var lines: [StyledText] {
+        var lines = [StyledText("\(place) goes on from record \(position) as the controller \(controller)", .good)]
+        if let aside { lines.append(StyledText("the old data is in \(aside)")) }
+        let others = controllers.filter { $0 != controller }.map(\.rawValue)
+        if !others.isEmpty {
+            lines.append(
+                StyledText("repeat this on the hosts of \(others.joined(separator: " and ")), then start all")
+            )
+        }
+        guard !applications.isEmpty else { return lines }
+        lines.append(StyledText("every application is held. Start the controllers, then declare where each is active:"))
+        return lines
+            + applications.map { StyledText("  holdfast declare \($0) --active REGION --reason WHY", .accent) }
+    }
+}

@@ -1,0 +1,230 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast status`: the whole cluster on one screen.
+struct StatusCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "status",
+        abstract: "Shows whether customers can use the applications, what is wrong, and what to type.",
+        discussion: """
+            Start here. The first words say whether customers can use the applications, and the last line is the \
+            command to type next. Between them are the leader, the regions, and what is open. An arrow in the column \
+            VERDICT announces the next verdict. It ends with exit code 4 if there is no leader.
+            """
+    )
+
+    @Argument(help: "Show only this application, as in its plan.") var application: ApplicationID?
+
+    @Flag(help: "Keep running and show every change; q quits.")
+    var watch = false
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func validate() throws {
+        guard !watch || output.output == .text else {
+            throw ValidationError("--watch cannot be used with --output json; leave one out")
+        }
+        guard !watch || application == nil else {
+            throw ValidationError("--watch shows all applications; leave \(application?.rawValue ?? "") out")
+        }
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let cluster = try connection.cluster(in: environment)
+        if watch { return try await StatusWatch(cluster, in: environment).run() }
+        var (view, failure) = try await answer(of: cluster, in: environment)
+        view.applications = try view.applications.only(application)
+        try output.show(view, in: environment, as: StatusText.lines(view))
+        if let failure { throw failure }
+    }
+
+    /// Without controllers nothing pages, and the fences close by themselves.
+    private func answer(
+        of cluster: Cluster,
+        in environment: CommandEnvironment
+    ) async throws(CommandFailure) -> (view: StatusView, failure: CommandFailure?) {
+        do throws(CommandFailure) {
+            return try await cluster.answerAndFailure(to: .status)
+        } catch {
+            guard error.outcome == .noQuorumOrLeader, output.output == .text else { throw error }
+            environment.print(BriefingText.withoutControllers(at: cluster.addresses, about: application))
+            throw error
+        }
+    }
+}
+
+/// The state of the cluster as lines; the same for `status` and for its screen.
+enum StatusText {
+    static func lines(_ view: StatusView) -> [StyledText] {
+        let times = TimeText(now: view.at)
+        let briefing = BriefingText(view)
+        var blocks = briefing.beginning + [heading(view, times)]
+        if view.controllers.count > 1 { blocks.append(controllers(view.controllers)) }
+        blocks += view.applications.map { application($0, times).filter { !briefing.says($0) } }
+        if view.applications.isEmpty, view.leader != nil {
+            blocks.append([StyledText("no plan is applied; next: holdfast plan apply FILE --reason WHY", .faint)])
+        }
+        if !view.questions.isEmpty { blocks.append(questions(view.questions, times)) }
+        if !view.openExecutions.isEmpty { blocks.append(executions(view.openExecutions)) }
+        if !view.openIncidents.isEmpty { blocks.append(incidents(view.openIncidents, times)) }
+        return Array((blocks + briefing.ending).joined(separator: [StyledText()]))
+    }
+
+    private static func heading(_ view: StatusView, _ times: TimeText) -> [StyledText] {
+        let leader =
+            view.leader.map { StyledText("leader ", .faint) + StyledText($0.rawValue, .good) }
+            ?? StyledText("no leader", .bad)
+        let since = view.leaderSince.map { " since \(times.both($0))" } ?? ""
+        let seen = "seen by \(view.controller) at \(times.clock(view.at))"
+        let rest = StyledText("\(since) · term \(view.term) · \(seen)", .faint)
+        let silent = (view.channelTrouble ?? []).map {
+            StyledText("the last message did not get through on ", .bad) + StyledText($0)
+        }
+        return [leader + rest] + undecided(view.undecided, times) + waits(view) + silent
+            + freeze(view.freeze, "everything is frozen", times, indent: "")
+    }
+
+    private static func undecided(_ view: UndecidedView?, _ times: TimeText) -> [StyledText] {
+        guard let view else { return [] }
+        let title =
+            StyledText("no decisions possible", .bad) + StyledText(" since \(times.both(view.since)): \(view.reason)")
+        let last = view.lastLeader.map { leader in
+            let heard = view.lastLeaderHeardAt.map { ", last heard \(times.both($0))" } ?? ""
+            return StyledText("last leader: \(leader)\(heard)", .faint)
+        }
+        let rest = "agents keep their leases while enough controllers grant them; below is the state of then"
+        return [title] + (last.map { [$0] } ?? []) + [StyledText(rest, .faint)]
+    }
+
+    private static func waits(_ view: StatusView) -> [StyledText] {
+        guard view.undecided == nil, !view.waitsFor.isEmpty else { return [] }
+        let shown = view.waitsFor.prefix(mostWaits) + (view.waitsFor.count > mostWaits ? ["…"] : [])
+        return [StyledText("restart no other controller yet: ", .warning) + StyledText(shown.joined(separator: "; "))]
+    }
+
+    private static let mostWaits = 3
+
+    private static func controllers(_ views: [ControllerView]) -> [StyledText] {
+        var table = Table("CONTROLLER", "REGION", "ADDRESS", "VERDICTS", "VOTED TO MOVE")
+        for view in views {
+            table.add(
+                StyledText(view.isLeader ? "● " : "  ", .accent) + StyledText(view.id.rawValue),
+                StyledText(view.place?.region.rawValue ?? "never seen"),
+                StyledText(view.place?.address ?? "–", .faint),
+                view.verdicts.map { StyledText($0 == 1 ? "1 region" : "\($0) regions") } ?? StyledText("none", .bad),
+                StyledText(view.votes.isEmpty ? "–" : view.votes.map(\.rawValue).joined(separator: ", "))
+            )
+        }
+        return table.lines()
+    }
+
+    private static func application(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
+        let declared = view.openProposal.flatMap { $0.waitsForEarlierLeases ? $0.target : nil }
+        let isUndeclared = declared == nil && view.heldBy.contains { $0.gate == .restored }
+        let inactive =
+            view.isActivated && declared == nil || isUndeclared
+            ? StyledText() : StyledText(" · CUSTOMERS ARE NOT SERVED YET: /active answers 503", .bad)
+        let place = declared == nil ? " · active in " : " · declared active in "
+        let title =
+            StyledText(view.application.rawValue, .strong)
+            + StyledText(isUndeclared ? " · not declared since the restore; the backup says " : place, .faint)
+            + StyledText((declared ?? view.activeRegion).rawValue, .strong)
+            + StyledText(" · epoch \(view.epoch) · plan \(view.planVersion)", .faint) + inactive
+        let person = view.onCall.map { [StyledText("  on call: ", .faint) + StyledText($0)] } ?? []
+        return [title] + person + lastMove(view, times) + regions(view).lines(indent: 2) + trouble(view, times)
+    }
+
+    /// For a day it is news.
+    private static func lastMove(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
+        guard let move = view.lastMove, times.now - move.endedAt < .seconds(86_400) else { return [] }
+        let why = move.kind == .automatic ? "failed over" : "moved"
+        let rest = " \(times.relative(move.endedAt)) · holdfast executions show \(move.execution)"
+        return [StyledText("  \(why) from \(move.source): ") + move.outcome.text + StyledText(rest, .faint)]
+    }
+
+    private static func regions(_ view: ApplicationView) -> Table {
+        var table = Table("REGION", "ROLE IN PLAN", "VERDICT", "AGENTS", "GUARDIANS")
+        for region in view.regions {
+            let isActive = region.region == view.activeRegion
+            table.add(
+                StyledText(isActive ? "● " : "  ", .accent) + StyledText(region.region.rawValue),
+                StyledText(region.role.rawValue, .faint),
+                region.judgement,
+                region.agentCount,
+                region.guardians(isActive: isActive)
+            )
+        }
+        return table
+    }
+
+    /// Everything that is wrong or unusual about the application, one line each.
+    private static func trouble(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
+        var lines = freeze(view.freeze, "frozen", times, indent: "  ")
+        if let proposal = view.openProposal {
+            let move =
+                proposal.waitsForEarlierLeases
+                ? "declared active in \(proposal.target)" : "moving \(proposal.source) → \(proposal.target)"
+            let latest = view.fencedBy.map { ", \(times.relative($0)) at the latest" } ?? ""
+            let wait =
+                proposal.waitsForEarlierLeases
+                ? "waits until the leases from before the restore have ended"
+                : "waits until \(proposal.source) is fenced\(latest), gives up \(times.relative(proposal.deadline))"
+            lines.append(StyledText("  \(move): ", .accent) + StyledText("\(wait) · \(proposal.cause.summary)"))
+        } else if let end = view.coolDownUntil {
+            lines.append(StyledText("  cool-down: no other automatic failover until \(times.both(end))"))
+        }
+        for region in view.regions where !region.failingChecks.isEmpty {
+            let checks = region.failingChecks.map(\.rawValue).joined(separator: ", ")
+            let why = StyledText(" · holdfast explain \(region.region)", .faint)
+            lines.append(StyledText("  down in \(region.region): ", .warning) + StyledText(checks) + why)
+        }
+        let isDeclared = view.openProposal?.waitsForEarlierLeases == true
+        lines += view.heldBy.filter { !isDeclared || $0.gate != .restored }.map {
+            StyledText("  held: ", .warning) + StyledText($0.description)
+        }
+        lines += (view.acknowledgementsUnknown ?? []).map {
+            StyledText("  not known who has acknowledged: ", .warning) + StyledText($0)
+        }
+        lines += (view.toDo ?? []).map { StyledText("  not ready for a failover: ", .warning) + StyledText($0) }
+        return lines
+    }
+
+    private static func freeze(
+        _ freeze: FreezeView?,
+        _ what: String,
+        _ times: TimeText,
+        indent: String
+    ) -> [StyledText] {
+        guard let freeze else { return [] }
+        let until = freeze.until.map { " until \(times.both($0))" } ?? ""
+        return [StyledText("\(indent)\(what)", .warning) + StyledText(" by \(freeze.by)\(until): \(freeze.reason)")]
+    }
+
+    private static func questions(_ questions: [QuestionView], _ times: TimeText) -> [StyledText] {
+        [StyledText("Open questions", .strong)]
+            + questions.flatMap { question in
+                [
+                    StyledText("  ? ", .warning) + StyledText("\(question.application): \(question.text)")
+                        + StyledText(" (asked \(times.relative(question.askedAt)))", .faint),
+                    StyledText("    holdfast approve \(question.id)  or  holdfast reject \(question.id)", .accent),
+                ]
+            }
+    }
+
+    private static func executions(_ executions: [ExecutionView]) -> [StyledText] {
+        [StyledText("Open executions", .strong)] + ExecutionText.table(executions).lines(indent: 2)
+    }
+
+    private static func incidents(_ incidents: [IncidentView], _ times: TimeText) -> [StyledText] {
+        [StyledText("Open incidents", .strong)] + IncidentText.table(incidents, times).lines(indent: 2)
+    }
+}
+
+extension Proposal {
+    /// After a restore: until then the region that is declared active takes no writes either.
+    fileprivate var waitsForEarlierLeases: Bool { if case .declaration = cause { true } else { false } }
+}

@@ -1,0 +1,109 @@
+import ArgumentParser
+import Client
+import Cryptography
+import Domain
+import HTTPAPI
+import OperatorAPI
+
+/// `holdfast token`.
+struct TokenCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "token",
+        abstract: "Adds, lists and removes the tokens with which programs use the API.",
+        discussion: """
+            Give each program a token of its own: the journal has its name. Without a subcommand it lists them.
+            """,
+        subcommands: [TokenListCommand.self, TokenAddCommand.self, TokenRemoveCommand.self],
+        defaultSubcommand: TokenListCommand.self
+    )
+}
+
+/// `holdfast token list`, and `holdfast token` alone.
+private struct TokenListCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list",
+        abstract: "Lists tokens with their roles and ends.",
+        discussion: """
+            One that has ended is listed until it is removed or added again.
+            """
+    )
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let (tokens, times) = (try await connection.cluster(in: environment).ask(.tokens), environment.times)
+        var table = Table("TOKEN", "MAY", "ENDS", "ADDED")
+        for token in tokens {
+            table.add(
+                StyledText(token.name.rawValue, .strong),
+                StyledText(token.may.rawValue),
+                StyledText(
+                    times.both(token.until),
+                    token.until - times.now < CertificateLife.warning ? .warning : .plain
+                ),
+                StyledText("by \(token.addedBy), \(times.relative(token.addedAt))", .faint)
+            )
+        }
+        try output.show(
+            tokens,
+            in: environment,
+            as: table.isEmpty ? [StyledText("there is no token", .faint)] : table.lines()
+        )
+    }
+}
+
+/// `holdfast token add`.
+private struct TokenAddCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add",
+        abstract: "Makes a token and prints it, once.",
+        discussion: """
+            Only the token goes to standard output. The controllers keep its hash, so it cannot be shown again. To undo: holdfast \
+            token remove.
+            """
+    )
+
+    @Argument(help: "Its name, for the journal.") var name: TokenName
+    @Option(help: ArgumentHelp("What it allows.", valueName: "role")) var may: OperatorRole
+    @Option(name: .customLong("for"), help: "How long it is good, for example 90d.") var duration: DurationArgument
+    @Option(help: "The reason, for the journal.") var reason = "no reason given"
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func validate() throws {
+        guard name.isWellFormed else { throw ValidationError.malformedName }
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let token = Token()
+        let order = OperatorCommand.addToken(
+            name,
+            digest: token.digest,
+            may: may,
+            lasts: duration.duration,
+            reason: reason
+        )
+        let answer = try await connection.cluster(in: environment).send(order)
+        try output.show(token.report(answer), in: environment, as: [StyledText(token.text)])
+        if output.output == .text { environment.complain("note", "\(answer.message); it is not shown again", .faint) }
+    }
+}
+
+/// `holdfast token remove`.
+private struct TokenRemoveCommand: MutatingCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "remove",
+        abstract: "Makes a token worthless at once.",
+        discussion: """
+            Tokens that were added with it stay: holdfast token list shows who has added each.
+            """
+    )
+
+    @Argument(help: "Its name, as in holdfast token list.") var name: TokenName
+    @Option(help: "The reason, for the journal.") var reason = "no reason given"
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    var order: OperatorCommand { .removeToken(name, reason: reason) }
+}

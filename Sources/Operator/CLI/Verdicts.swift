@@ -1,0 +1,45 @@
+import ArgumentParser
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// `holdfast explain`: the evidence behind a verdict.
+struct ExplainCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "explain",
+        abstract: "Shows the evidence for a region's verdict, and what the next verdict needs.",
+        discussion: """
+            Use it when a region is not healthy, or when a failover that you expect does not start.
+            """
+    )
+
+    @Argument(help: "The region, as in the plans.") var region: RegionID
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let view = try await connection.cluster(in: environment).ask(.explain(region))
+        try output.show(view, in: environment, as: ExplanationText.lines(view))
+    }
+}
+
+/// Why a region is judged as it is, as lines.
+private enum ExplanationText {
+    static func lines(_ view: ExplanationView) -> [StyledText] {
+        Array(view.judgements.map { lines($0, view.region) }.joined(separator: [StyledText()]))
+    }
+
+    private static func lines(_ judgement: ExplanationView.Judgement, _ region: RegionID) -> [StyledText] {
+        let state = judgement.state
+        let title =
+            StyledText("\(region)", .strong) + StyledText(" for \(judgement.application): ", .faint) + state.judgement
+        let role =
+            judgement.isActive ? "active now" : state.role == .active ? "at home, not active now" : state.role.rawValue
+        let counts =
+            StyledText("  \(role) · agents ", .faint) + state.agentCount + StyledText(" · guardians ", .faint)
+            + state.guardians(isActive: judgement.isActive)
+        return [title, counts] + judgement.evidence.map { StyledText("  - ", .faint) + StyledText($0) }
+            + judgement.missing.map { StyledText("  missing: ", .warning) + StyledText($0) }
+    }
+}

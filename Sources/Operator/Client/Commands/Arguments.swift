@@ -1,0 +1,68 @@
+import ArgumentParser
+import Domain
+import OperatorAPI
+
+// The nouns as arguments.
+extension PlanOverride: ExpressibleByArgument {}
+extension OperatorRole: ExpressibleByArgument {}
+extension AgentFilter.State: ExpressibleByArgument {}
+extension TokenName: ExpressibleByArgument {}
+extension RegionID: ExpressibleByArgument {}
+extension ApplicationID: ExpressibleByArgument {}
+extension AgentID: ExpressibleByArgument {}
+extension ControllerID: ExpressibleByArgument {}
+extension OperatorName: ExpressibleByArgument {}
+extension IncidentID: ExpressibleByArgument {}
+extension ExecutionID: ExpressibleByArgument {}
+extension DrillID: ExpressibleByArgument {}
+extension ScenarioID: ExpressibleByArgument {}
+extension ChannelID: ExpressibleByArgument {}
+extension ActionID: ExpressibleByArgument {}
+extension QuestionID: ExpressibleByArgument {}
+extension StepID: ExpressibleByArgument {}
+extension DNSGroupID: ExpressibleByArgument {}
+extension PlanVersion: ExpressibleByArgument {}
+
+/// A duration as an argument: `90s`, `22m`, `2h`, `1h30m`.
+package struct DurationArgument: ExpressibleByArgument {
+    package let duration: Duration
+
+    package init?(argument: String) {
+        guard let duration = Duration(text: argument), duration > .zero, duration <= Self.longest else { return nil }
+        self.duration = duration
+    }
+
+    /// A century: it is added to the time of day.
+    private static let longest = Duration.seconds(36_525 * 86_400)
+}
+
+/// Names of gates as one argument, with commas between them.
+package struct OverrideArgument: ExpressibleByArgument {
+    package let gates: [GateOverride]
+
+    package init?(argument: String) {
+        let names = argument.split(separator: ",", omittingEmptySubsequences: false)
+        gates = names.compactMap { GateOverride(rawValue: String($0)) }
+        guard gates.count == names.count else { return nil }
+    }
+
+    package static var allValueStrings: [String] { GateOverride.allCases.map(\.rawValue) }
+}
+
+/// The reason of an order. It goes into the journal, with the name of the operator's certificate.
+package struct ReasonOptions: ParsableArguments {
+    @Option(help: "The reason, for the journal.")
+    package var reason: String
+
+    package init() {}
+
+    package func validate() throws {
+        guard reason.contains(where: { !$0.isWhitespace }) else { throw ValidationError("--reason must not be empty") }
+    }
+}
+
+extension ValidationError {
+    package static let malformedName = ValidationError(
+        "a name is 1 to 63 letters, digits, '-', '_' or '.', beginning with a letter or digit"
+    )
+}

@@ -1,0 +1,74 @@
+import Cryptography
+import Domain
+import OperatorAPI
+import Ports
+
+/// Why a command did not do what it was asked, and the exit code that says so.
+package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertible {
+    /// Its raw value is the exit code (handbook, 4.2).
+    package let outcome: OperatorAnswer.Outcome
+    /// One line: what is wrong, and what to do.
+    package let message: String
+    /// What the controller sent along with its refusal.
+    package var view: OperatorView?
+    /// Whether the output is complete already, so that programs get no second JSON object.
+    package var isShown = false
+    /// What an exit code does not tell apart, and the API does.
+    package var detail: Detail?
+
+    package enum Detail: Hashable, Sendable {
+        case unknownName
+        case call(CallRefusal)
+        /// An order may have been carried out.
+        case inDoubt
+        /// It would cost more than the caller has seen.
+        case changed
+    }
+
+    package init(_ outcome: OperatorAnswer.Outcome, _ message: String, view: OperatorView? = nil) {
+        self.outcome = outcome
+        self.message = message
+        self.view = view
+    }
+
+    init(_ answer: OperatorAnswer) {
+        self.init(answer.outcome, answer.unknownName ?? answer.message, view: answer.body)
+        detail = answer.refusal.map(Detail.call) ?? answer.unknownName.map { _ in .unknownName }
+    }
+
+    /// A failure of the world outside.
+    package init(_ error: PortError) {
+        let outcome: OperatorAnswer.Outcome =
+            switch error.code {
+            case .unavailable: .noQuorumOrLeader
+            case .conditionFailed: .refused
+            case .outcomeUnknown, .rejected, .damaged: .failed
+            }
+        self.init(outcome, error.message)
+        if error.code == .outcomeUnknown { detail = .inDoubt }
+    }
+
+    package var description: String { message }
+
+    /// The controllers know other applications only.
+    static func unknown(_ application: ApplicationID, among known: [ApplicationID]) -> CommandFailure {
+        CommandFailure(.usage, CommandName.application(application).complaint(among: known.map(\.rawValue)))
+    }
+
+    package static let otherVersion = CommandFailure(
+        .failed,
+        "the controller gave an unexpected answer: use the holdfast command of its version"
+    )
+
+    /// The command was stopped by the person who had started it.
+    static let interrupted = CommandFailure(.failed, "stopped; orders that were sent go on, see holdfast status")
+}
+
+extension CommandFailure {
+    /// Runs `body`, and rethrows a cryptography error as a command failure.
+    package static func wrapping<Result>(_ body: () throws(CryptographyError) -> Result) throws(CommandFailure)
+        -> Result
+    {
+        do { return try body() } catch { throw CommandFailure(.failed, error.message) }
+    }
+}

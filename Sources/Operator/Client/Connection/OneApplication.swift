@@ -1,0 +1,21 @@
+import Domain
+import OperatorAPI
+
+/// A view of which controllers give one for each application.
+package protocol ApplicationRow {
+    var application: ApplicationID { get }
+}
+
+extension ApplicationView: ApplicationRow {}
+extension ReadinessView: ApplicationRow {}
+extension ObjectivesView: ApplicationRow {}
+
+extension Array where Element: ApplicationRow {
+    /// Those of that application; all for `nil`.
+    package func only(_ application: ApplicationID?) throws(CommandFailure) -> Self {
+        guard let application else { return self }
+        let own = filter { $0.application == application }
+        guard !own.isEmpty else { throw .unknown(application, among: map(\.application)) }
+        return own
+    }
+}

@@ -1,0 +1,169 @@
+import Domain
+import OperatorAPI
+import Ports
+
+/// Everything outside that commands use.
+package struct CommandEnvironment: Sendable {
+    package var variables: [String: String]
+    package var time: any TimeSource
+    package var terminal: any CommandTerminal
+    /// Prepares the ways to the controllers; connects to none yet.
+    package var connect: @Sendable (ConnectionSettings) throws(PortError) -> [any OperatorLink]
+    /// Opens the journal in the data directory of a controller that does not run.
+    package var openJournal: @Sendable (_ dataDirectory: String) throws(PortError) -> any StoppedJournal
+    package var backups: any Backups
+    package var onHost: OnHost
+    package var desktop: Desktop
+
+    /// Runs a shell script as root on a host.
+    package typealias OnHost = @Sendable (_ host: String, _ script: String) async -> HostAnswer
+
+    package init(
+        variables: [String: String],
+        time: any TimeSource,
+        terminal: any CommandTerminal,
+        connect: @escaping @Sendable (ConnectionSettings) throws(PortError) -> [any OperatorLink],
+        openJournal: @escaping @Sendable (_ dataDirectory: String) throws(PortError) -> any StoppedJournal,
+        backups: any Backups,
+        onHost: @escaping OnHost,
+        desktop: Desktop
+    ) {
+        self.variables = variables
+        self.time = time
+        self.terminal = terminal
+        self.connect = connect
+        self.openJournal = openJournal
+        self.backups = backups
+        self.onHost = onHost
+        self.desktop = desktop
+    }
+
+    /// https://no-color.org: any value but the empty one.
+    private var isColourWanted: Bool { variables["NO_COLOR"].map(\.isEmpty) ?? true }
+
+    /// Whether standard output gets colours.
+    package var isOutputColoured: Bool { isColourWanted && terminal.isInteractive }
+
+    package var now: Timestamp { time.now.wall }
+    package var times: TimeText { TimeText(now: now) }
+
+    package func print(_ lines: [StyledText]) {
+        let text = lines.map { $0.rendered(inColour: isOutputColoured) + "\n" }.joined()
+        if !text.isEmpty { terminal.write(text) }
+    }
+
+    package func print(_ line: StyledText) { print([line]) }
+
+    /// Writes one line to standard error.
+    package func complain(_ word: String, _ message: String, _ ink: Ink) {
+        let line = StyledText(word, ink) + StyledText(": ")
+        let isColoured = isColourWanted && terminal.isErrorInteractive
+        // A message may have several lines, such as the findings of a plan.
+        let rest = message.split(separator: "\n", omittingEmptySubsequences: false).map { StyledText($0).plain }
+        terminal.writeError(line.rendered(inColour: isColoured) + rest.joined(separator: "\n") + "\n")
+    }
+
+    package func warn(_ message: String) { complain("warning", message, .warning) }
+
+    package func wait(_ duration: Duration) async throws(CommandFailure) {
+        do {
+            try await time.sleep(until: time.now.instant + duration)
+        } catch {
+            throw CommandFailure.interrupted
+        }
+    }
+
+    /// What the work comes to; `nil` if it takes longer, and then it goes on.
+    package func result<Value: Sendable>(
+        within limit: Duration,
+        of work: @escaping @Sendable () async -> Value
+    ) async -> Value? {
+        let (results, sink) = AsyncStream<Value>.makeStream()
+        let timer = Task {
+            try? await wait(limit)
+            sink.finish()
+        }
+        defer { timer.cancel() }
+        Task { sink.yield(await work()) }
+        for await result in results { return result }
+        return nil
+    }
+}
+
+/// What came of a script on another host.
+package struct HostAnswer: Sendable {
+    /// Whether the host was reached, and the script has succeeded.
+    package let hasSucceeded: Bool
+    /// Its output and its errors.
+    package let lines: [String]
+
+    package init(hasSucceeded: Bool, lines: [String]) {
+        self.hasSucceeded = hasSucceeded
+        self.lines = lines
+    }
+
+    package var lastLine: String { lines.last ?? "" }
+
+    /// In bytes: what a pipe holds.
+    package static let longestScript = 65_536
+}
+
+/// Says now and then how far a long command is, to a person at a terminal.
+package struct Progress {
+    private let environment: CommandEnvironment
+    private var next: Instant
+
+    package init(_ environment: CommandEnvironment) {
+        self.environment = environment
+        next = environment.time.now.instant + Self.interval
+    }
+
+    package mutating func show(_ what: String) {
+        guard environment.terminal.isErrorInteractive else { return }
+        let now = environment.time.now.instant
+        guard now >= next else { return }
+        next = now + Self.interval
+        environment.terminal.writeError("\(what) …\n")
+    }
+
+    private static let interval = Duration.seconds(2)
+}
+
+/// How long a command that follows something waits while no controller answers: an election takes a while.
+package struct Patience {
+    private let environment: CommandEnvironment
+    /// After how long it is over; `nil` for never.
+    private let longest: Duration?
+    private var since: Instant?
+
+    package init(_ environment: CommandEnvironment, longest: Duration? = Self.longest) {
+        self.environment = environment
+        self.longest = longest
+    }
+
+    /// A controller has answered.
+    package mutating func reset() { since = nil }
+
+    /// A controller has answered. Says so if the trouble was reported.
+    package mutating func end() {
+        if let since {
+            let silence = environment.time.now.instant - since
+            environment.warn("connected again after \(silence.text)")
+        }
+        reset()
+    }
+
+    /// - Throws: the failure if it is not one that goes away, or has lasted too long.
+    package mutating func bear(_ failure: CommandFailure, isSilent: Bool) throws(CommandFailure) {
+        // The command was stopped, which the next wait reports. The controllers are not to blame.
+        guard !Task.isCancelled else { return }
+        let now = environment.time.now.instant
+        let isOver = longest.map { now - (since ?? now) >= $0 } ?? false
+        guard failure.outcome == .noQuorumOrLeader, !isOver else { throw failure }
+        if since == nil, !isSilent { environment.warn("\(failure.message); trying again") }
+        since = since ?? now
+    }
+
+    /// Longer than any election and restart; then a person has to look.
+    package static let longest = Duration.seconds(120)
+}

@@ -1,0 +1,179 @@
+/// One line for people: pieces of text, each with what it means.
+///
+/// What comes from outside (the lines of a hook, titles, reasons) cannot steer the terminal: control characters are
+/// shown, not sent.
+package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
+    private struct Piece: Hashable, Sendable {
+        var text: String
+        var ink: Ink
+    }
+
+    private var pieces: [Piece]
+
+    package init() { pieces = [] }
+
+    package init(_ text: some StringProtocol, _ ink: Ink = .plain) {
+        pieces = text.isEmpty ? [] : [Piece(text: Self.visible(text), ink: ink)]
+    }
+
+    package init(stringLiteral text: String) { self.init(text) }
+
+    /// What people wrote, in the lines that it has.
+    package static func lines(of text: some StringProtocol) -> [StyledText] {
+        text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { StyledText($0) }
+    }
+
+    package var plain: String { pieces.map(\.text).joined() }
+    var width: Int { pieces.reduce(0) { $0 + $1.text.count } }
+    package var isEmpty: Bool { pieces.isEmpty }
+
+    package static func + (left: StyledText, right: StyledText) -> StyledText {
+        var sum = left
+        sum.pieces += right.pieces
+        return sum
+    }
+
+    package static func += (left: inout StyledText, right: StyledText) { left.pieces += right.pieces }
+
+    package func mapPieces<Result>(_ transform: (String, Ink) -> Result) -> [Result] {
+        pieces.map { transform($0.text, $0.ink) }
+    }
+
+    /// With spaces at the end up to a width.
+    package func padded(to width: Int) -> StyledText {
+        self + StyledText(String(repeating: " ", count: max(0, width - self.width)))
+    }
+
+    /// At most so many characters; what is cut off ends in `…`.
+    package func clipped(to width: Int) -> StyledText {
+        guard self.width > width else { return self }
+        var clipped = StyledText()
+        var rest = max(0, width - 1)
+        for piece in pieces where rest > 0 {
+            clipped.pieces.append(Piece(text: String(piece.text.prefix(rest)), ink: piece.ink))
+            rest -= piece.text.count
+        }
+        return width > 0 ? clipped + StyledText("…", .faint) : StyledText()
+    }
+
+    /// In lines of at most so many characters, as far as the spaces within its pieces allow that.
+    func wrapped(to width: Int) -> [StyledText] {
+        var (lines, line) = ([StyledText](), StyledText())
+        for piece in pieces {
+            for (index, word) in piece.text.split(separator: " ", omittingEmptySubsequences: false).enumerated() {
+                if index > 0, line.width + 1 + word.count > width {
+                    lines.append(line)
+                    line = StyledText(word, piece.ink)
+                } else {
+                    line += StyledText((index > 0 ? " " : "") + word, piece.ink)
+                }
+            }
+        }
+        return lines + [line]
+    }
+
+    /// The text as it is written, without a line end.
+    package func rendered(inColour: Bool) -> String {
+        guard inColour else { return plain }
+        return pieces.map { piece in
+            let parameters = piece.ink.parameters
+            return parameters.isEmpty ? piece.text : "\u{1B}[\(parameters)m\(piece.text)\u{1B}[0m"
+        }.joined()
+    }
+
+    /// C0 and C1 control characters and DEL become `�`, but a tab and the end of a line a space.
+    private static func visible(_ text: some StringProtocol) -> String {
+        let isHarmless = text.unicodeScalars.allSatisfy { !isControl($0) }
+        guard !isHarmless else { return String(text) }
+        var visible = String.UnicodeScalarView()
+        for scalar in text.unicodeScalars {
+            visible.append(["\t", "\n"].contains(scalar) ? " " : isControl(scalar) ? "\u{FFFD}" : scalar)
+        }
+        return String(visible)
+    }
+
+    /// Also those that turn the direction of what follows, and so make a line read as another (Unicode, UAX 9).
+    package static func isControl(_ scalar: Unicode.Scalar) -> Bool {
+        switch scalar.value {
+        case ..<0x20, 0x7F...0x9F, 0x202A...0x202E, 0x2066...0x2069: true
+        case _: false
+        }
+    }
+}
+
+extension Sequence<StyledText> {
+    /// The texts with something between each two.
+    package func joined(_ separator: StyledText) -> StyledText {
+        var joined = StyledText()
+        for (index, text) in enumerated() { joined += index == 0 ? text : separator + text }
+        return joined
+    }
+}
+
+/// What a piece of text means to the reader, shown as a colour on a terminal and not at all in a pipe.
+package enum Ink: Hashable, Sendable, CaseIterable {
+    case plain
+    case strong
+    case faint
+    case good
+    case warning
+    case bad
+    case accent
+
+    /// The parameters of SGR (ECMA-48, 8.3.117); empty where nothing is set.
+    var parameters: String {
+        switch self {
+        case .plain: ""
+        case .strong: "1"
+        case .faint: "2"
+        case .good: "32"
+        case .warning: "33"
+        case .bad: "1;31"
+        case .accent: "36"
+        }
+    }
+}
+
+/// Rows of cells in aligned columns.
+package struct Table {
+    private let headings: [String]
+    /// Each cell has one line or more.
+    private var rows: [[[StyledText]]] = []
+
+    package init(_ headings: String...) { self.headings = headings }
+
+    package var isEmpty: Bool { rows.isEmpty }
+
+    package mutating func add(_ cells: StyledText...) { add(lines: cells.map { [$0] }) }
+
+    /// Adds a row whose cells may have several lines.
+    package mutating func add(lines cells: [[StyledText]]) { rows.append(cells) }
+
+    /// The headings and the rows; nothing is padded after the last cell with something in it.
+    ///
+    /// - Parameters:
+    ///   - indent: how far to the right it begins.
+    ///   - columns: what all should fit into; for that the last column is broken between its words.
+    /// - Returns: its lines.
+    package func lines(indent: Int = 0, within columns: Int? = nil) -> [StyledText] {
+        let all = [headings.map { [StyledText($0, .faint)] }] + rows
+        let widths = headings.indices.map { column in all.flatMap { $0[column] }.map(\.width).max() ?? 0 }
+        let room = columns.map { max(Self.narrowest, $0 - widths.dropLast().reduce(indent) { $0 + $1 + 2 }) }
+        let margin = StyledText(String(repeating: " ", count: indent))
+        return all.flatMap { row -> [StyledText] in
+            let ending = (row.last ?? []).flatMap { line in room.map { line.wrapped(to: $0) } ?? [line] }
+            let cells = row.dropLast() + [ending]
+            return (0..<(cells.map(\.count).max() ?? 0)).map { number in
+                let line = cells.map { $0.indices.contains(number) ? $0[number] : StyledText() }
+                let last = line.lastIndex { !$0.isEmpty } ?? 0
+                let padded = line.prefix(last + 1).enumerated().map { column, cell in
+                    column == last ? cell : cell.padded(to: widths[column])
+                }
+                return margin + padded.joined("  ")
+            }
+        }
+    }
+
+    /// A last column with less would be hard to read.
+    private static let narrowest = 30
+}

@@ -1,0 +1,182 @@
+import Domain
+import OperatorAPI
+import Reports
+
+/// One application: what is wrong, what Holdfast did and why, what it waits for, what each choice costs, and what to press.
+struct ApplicationPage {
+    let application: ApplicationView
+    let status: StatusView
+    let view: RenderContext
+
+    private var id: ApplicationID { application.application }
+
+    var page: Page {
+        let briefing = application.told
+        let executions = status.openExecutions.filter { $0.application == id }
+        let main: HTML = """
+            \(head(briefing))<div class="now">\(decision(briefing))\(each: otherQuestions)\(side)</div>\
+            <div class="story">\(did(briefing))\(each: executions.map { RunbookBars(execution: $0, view: view).html })\
+            \(wrong(briefing))\(regions)</div>
+            """
+        return Page(title: briefing.headline, layout: .app, main: main)
+    }
+
+    private func head(_ briefing: Briefing) -> HTML {
+        let since: HTML? = briefing.since.map {
+            #"<b class="bad">For \#(text: TimeText.short(status.at - $0))</b>, since \#(text: view.times.clock($0)). "#
+        }
+        let holds = application.heldBy.prefix(2).map { hold -> HTML in " <b>Not moved:</b> \(text: hold.reason)." }
+        let first = briefing.wrong.first ?? "It is active in \(application.activeRegion)"
+        return """
+            <section class="head"><h1 aria-live="polite">\(text: briefing.headline)</h1>\
+            <p class="lead">\(maybe: since)\(text: first)\(".", if: ![".", "?"].contains(first.last))\(each: holds)</p></section>
+            """
+    }
+
+    // MARK: What to press
+
+    private func decision(_ briefing: Briefing) -> HTML {
+        guard let waitsFor = briefing.waitsFor else { return "" }
+        // A question ends with the loss of when it was asked; its choices have that of now.
+        let heading = questions.first { isBriefed($0) }.map { $0.text.replacing(/\?; at most .*/, with: "?") }
+        let mark = briefing.need == .patience ? Mark.go : Mark.ask
+        // The command line ends with what it recommends; here that comes first.
+        let advised = briefing.choices.filter { $0.command == briefing.next.command }
+        let choices = advised + briefing.choices.filter { !advised.contains($0) }
+        return """
+            <section id="decision" class="answer\(" needed", if: briefing.need == .action)" aria-live="off">\
+            <p class="\(mark.ink.style)">\(mark.html()) Waits for\(" your answer", if: heading != nil)</p>\
+            <h2>\(text: heading ?? waitsFor)</h2>\
+            \(next(briefing.next), if: advised.isEmpty)\(each: choices.map { choice($0, in: briefing) })\(view.off)</section>
+            """
+    }
+
+    /// What goes on as the plan has it is one press. The rest is explained first, and has a reason.
+    private func choice(_ choice: Briefing.Choice, in briefing: Briefing) -> HTML {
+        let parts = choice.text.split(separator: ": ", maxSplits: 1).map(String.init)
+        let label = parts.first ?? ""
+        let beginsWithName = application.regions.contains { label.hasPrefix("\($0.region) ") }
+        let words: HTML = """
+            <p><b>\(text: beginsWithName ? label : label.asSentence)</b>\
+            \(text: parts.dropFirst().map { ": \($0)" }.joined()).</p>
+            """
+        guard let command = choice.command, let order = try? view.action(command) else {
+            return #"<div class="choice">\#(words)</div>"#
+        }
+        let isOnePress =
+            switch order.command {
+            case .answer, .retry: command == briefing.next.command
+            case _: false
+            }
+        let button = isOnePress ? view.form(order, seen: ConfirmedCost([choice])) : view.asking(order.label, order.text)
+        let isRetry = if case .retry = order.command { isOnePress } else { false }
+        let condition: HTML = "<p>\(text: briefing.next.purpose.asSentence):</p>"
+        return #"<div class="choice">\#(words)\#(condition, if: isRetry)\#(button)\#(view.typed(command))</div>"#
+    }
+
+    private func next(_ next: Briefing.Next) -> HTML {
+        let purpose = next.purpose.asSentence
+        if let place = view.places.page(for: next.command, of: id) {
+            return #"<p class="choice">\#(view.link(purpose, to: place))</p>"#
+        }
+        let button = (try? view.action(next.command)).map { view.asking($0.label, $0.text) }
+        return
+            #"<div class="choice"><p>\#(text: purpose): <code>\#(text: next.command)</code></p>\#(maybe: button)</div>"#
+    }
+
+    private var questions: [QuestionView] { status.questions.filter { $0.application == id } }
+
+    private func isBriefed(_ question: QuestionView) -> Bool {
+        application.told.choices.contains { $0.command.map(CommandText.words) == ["approve", question.id.rawValue] }
+    }
+
+    /// No cost stands beside these, such as what customers may read, so neither answer is one press.
+    private var otherQuestions: [HTML] {
+        questions.filter { !isBriefed($0) }.map { question in
+            """
+            <section id="\(text: question.id)" class="answer needed"><p class="wait">\(Mark.ask.html()) Waits for your answer</p>\
+            <h2>\(text: question.text)</h2><div class="choice">\(view.asking("Yes", "approve \(question.id)"))\
+            \(view.asking("No", "reject \(question.id)"))</div></section>
+            """
+        }
+    }
+
+    private var side: HTML {
+        let incidents = status.openIncidents.filter { $0.applications.isEmpty || $0.applications.contains(id) }
+        let last: HTML? = application.lastMove.map { move in
+            """
+            <li>Last move: \(view.link(move.execution, to: view.places.place(of: move.execution))) from \(text: move.source), \
+            \(HTML(move.outcome.text)) \(text: view.times.relative(move.endedAt))</li>
+            """
+        }
+        let rows = incidents.map { incident -> HTML in
+            let link = view.link(incident.id, to: view.places.place(of: incident.id))
+            return "<li>\(link) \(text: incident.title) · \(HTML(IncidentText.state(of: incident)))</li>"
+        }
+        let freeze = application.freeze == nil ? ("Freeze", "freeze") : ("End the freeze", "unfreeze")
+        return """
+            <section class="side" id="side"><h2>People and orders</h2><ul class="plain">\
+            \(maybe: application.onCall.map { "<li>On call: \(text: $0)</li>" })\(each: rows)\(maybe: last)\
+            <li>\(view.link("Plan", to: view.places.place(of: .plans, id))) · \
+            \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.asking(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
+            """
+    }
+
+    // MARK: What has happened
+
+    private func did(_ briefing: Briefing) -> HTML {
+        guard !briefing.did.isEmpty || briefing.service != .served else { return "" }
+        let rows = briefing.did.map { deed -> HTML in
+            "<li><time>\(text: view.times.clock(deed.at))</time><p>\(text: deed.text)</p></li>"
+        }
+        let none: HTML = "<p>No runbook is running.</p>"
+        return
+            #"<section class="did" id="did"><h2>What was done, and why</h2>\#(rows.isEmpty ? none : "<ol>\(each: rows)</ol>")</section>"#
+    }
+
+    private func wrong(_ briefing: Briefing) -> HTML {
+        let lines =
+            briefing.wrong + (status.channelTrouble ?? []).map { "the last message did not get through on \($0)" }
+        let section: HTML = #"<section id="wrong"><h2>What is wrong</h2>\#(HTML.list(lines))</section>"#
+        return "\(section, if: lines.count > min(1, briefing.wrong.count))"
+    }
+
+    private var regions: HTML {
+        let rows = application.regions.map { region -> HTML in
+            let isActive = region.region == application.activeRegion
+            let mark =
+                region.verdict.map { $0 != .healthy ? Mark.no : region.failingChecks.isEmpty ? .ok : .ask } ?? .ask
+            let down =
+                region.failingChecks.isEmpty
+                ? "" : "; down: \(region.failingChecks.map(\.rawValue).joined(separator: ", "))"
+            let role: HTML =
+                if isActive { "<b>active</b>" } else if region.role == .witness { "only watches" } else {
+                    "\(each: moves(to: region))"
+                }
+            return """
+                <tr><td>\(view.link(region.region, to: view.places.place(of: region.region, for: id)))</td>\
+                <td>\(mark.html()) \(HTML(region.judgement))\(text: down)</td><td>\(HTML(region.agentCount))</td>\
+                <td>\(HTML(region.guardians(isActive: isActive)))</td><td>\(role)</td></tr>
+                """
+        }
+        return """
+            <section id="regions"><h2>Regions</h2><table><thead><tr><th>Region</th><th>Health</th><th>Agents</th><th>Fences</th>\
+            <th>Role</th></tr></thead><tbody>\(each: rows)</tbody></table></section>
+            """
+    }
+
+    /// A planned move as long as the active region may be able to take part in one, and a failover unless all is well there.
+    private func moves(to region: RegionView) -> [HTML] {
+        let planned: MoveRequest.Kind = region.role == .active ? .failback : .switchover
+        let kinds: [MoveRequest.Kind] =
+            switch application.regions.first(where: { $0.region == application.activeRegion })?.verdict {
+            case nil: [planned]
+            case .healthy: application.told.service == .notServed ? [planned, .failover] : [planned]
+            case .degraded, .unknown: [planned, .failover]
+            case .failed, .unreachable, .isolated: [.failover]
+            }
+        return kinds.map {
+            "\(view.asking("\($0.act) to it", "\($0.rawValue) \(id) --to \(region.region)", isButton: false)) "
+        }
+    }
+}

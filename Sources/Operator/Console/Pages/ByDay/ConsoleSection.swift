@@ -1,0 +1,89 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// The pages for the questions that people have by day. The raw value is the first part of each one's address.
+enum ConsoleSection: String, CaseIterable {
+    case readiness, objectives, drills, agents, plans, journal, actions
+
+    var question: String {
+        switch self {
+        case .readiness: "Would a failover succeed now?"
+        case .objectives: "How much data and time would it cost, and how much may it?"
+        case .drills: "When was it last tried, and when is it tried next?"
+        case .agents: "Which hosts are not well?"
+        case .plans: "What does each plan say, and who has changed and reviewed it?"
+        case .journal: "What was decided and done, and by whom?"
+        case .actions: "What was promised after incidents?"
+        }
+    }
+
+    /// - Parameters:
+    ///   - name: the second part of the address, if it has one.
+    ///   - fields: those of its query.
+    ///   - cluster: whom to ask.
+    ///   - view: who looks.
+    /// - Returns: the page.
+    /// - Throws: if the controllers do not answer, or know no such thing.
+    func page(
+        _ name: String?,
+        _ fields: [String: String],
+        from cluster: Cluster,
+        _ view: RenderContext
+    ) async throws(CommandFailure) -> Page {
+        switch (self, name.map { ApplicationID($0) }) {
+        case (.readiness, nil): try await ReadinessPage(cluster, view).page
+        case (.objectives, nil): .objectives(try await cluster.ask(.objectives), view)
+        case (.objectives, let id?):
+            ObjectivesPage(history: try await cluster.ask(.objectivesHistory(id)), view: view).page
+        case (.drills, nil): try await DrillsPage(month: fields["month"], cluster, view).page
+        case (.agents, nil): try await AgentsPage(fields, cluster, view).page
+        case (.plans, nil): .plans(try await cluster.ask(.followUps(includeDone: false)).reviews, view)
+        case (.plans, let id?): try await PlanPage(id, fields, cluster, view).page
+        case (.journal, nil): try await .journal(upTo: fields["to"].flatMap { UInt64($0) }, cluster, view)
+        case (.actions, nil): .actions(try await cluster.ask(.followUps(includeDone: true)).actions, view)
+        case _: throw CommandFailure(.usage, "there is no such page")
+        }
+    }
+}
+
+extension Page {
+    /// For a phone, whose bar has no room for them.
+    static func more(_ view: RenderContext) -> Page {
+        let rows = ConsoleSection.allCases.map { screen -> HTML in
+            "<li>\(Mark.later.html())\(view.link(screen.rawValue.asSentence, to: view.places.place(of: screen)))<p>\(text: screen.question)</p></li>"
+        }
+        return Page(title: "More", main: #"<h1>More</h1><ul class="rows">\#(each: rows)</ul>"#, isLive: false)
+    }
+
+    /// One that asks the controllers for more than their status, and so is fetched again less often.
+    init(byDay title: String, _ rest: HTML, isLive: Bool = true, hasFields: Bool = false) {
+        self.init(
+            title: title,
+            main: "<h1>\(text: title)</h1>\(rest)",
+            isLive: isLive,
+            hasFields: hasFields,
+            refreshesSlowly: true
+        )
+    }
+}
+
+extension HTML {
+    /// On a phone each row is a block, with the headings before its cells.
+    static func table(_ headings: [String], _ rows: [[HTML]]) -> HTML {
+        let body = rows.map { cells -> HTML in
+            "<tr>\(each: zip(headings, cells).map { #"<td data-heading="\#(text: $0)">\#($1)</td>"# })</tr>"
+        }
+        return """
+            <table class="list"><thead><tr>\(each: headings.map { "<th>\(text: $0)</th>" })</tr></thead><tbody>\(each: body)</tbody></table>
+            """
+    }
+}
+
+extension Int {
+    /// Such as `No drill is overdue` and `2 drills are overdue`.
+    func headline(_ noun: String, _ state: String) -> String {
+        "\(self == 0 ? "No" : "\(self)") \(noun)\(self > 1 ? "s are" : " is") \(state)"
+    }
+}

@@ -1,0 +1,77 @@
+import Domain
+import OperatorAPI
+import Reports
+
+/// Durations over time, against a limit.
+struct Curve {
+    struct Point {
+        var at: Timestamp
+        /// `nil` where it is unknown: that is a gap, never zero.
+        var value: Duration?
+        /// It may have been worse.
+        var isDoubtful = false
+    }
+
+    /// The oldest first.
+    let points: [Point]
+    let limit: Duration?
+    /// Days follow each other and are joined by a line. Other points stand alone.
+    let isDaily: Bool
+
+    /// - Parameter label: what it shows, for those who cannot see it.
+    /// - Returns: its SVG.
+    func html(_ label: String) -> HTML {
+        guard let first = points.first?.at, let last = points.last?.at else { return "" }
+        let worst = points.compactMap(\.value).max() ?? .zero
+        let top = max(worst, limit ?? .zero, .seconds(1))
+        let span = last - first
+        func x(_ time: Timestamp) -> Int {
+            Self.left + 14 + Int((span > .zero ? (time - first) / span : 0.5) * Double(Self.width - 28))
+        }
+        func y(_ value: Duration) -> Int { Self.bottom - Int(value / top * Double(Self.height)) }
+        let doubts = points.filter { $0.isDoubtful || $0.value == nil }.map { point -> HTML in
+            ##"<rect class="doubt" fill="url(#hatch)" x="\##(text: x(point.at) - 8)" y="\##(text: y(top))" width="16" height="\##(text: Self.height)"/>"##
+        }
+        let lines = zip(points, points.dropFirst()).compactMap { from, to -> HTML? in
+            guard isDaily, let one = from.value, let other = to.value, to.at - from.at <= .seconds(86_400) else {
+                return nil
+            }
+            return
+                #"<path class="line" d="M\#(text: x(from.at)) \#(text: y(one))L\#(text: x(to.at)) \#(text: y(other))"/>"#
+        }
+        let dots = points.compactMap { point -> HTML? in
+            guard let value = point.value else { return nil }
+            let ink = ObjectivesText.ink(value, within: limit)
+            return """
+                <circle class="\(ink.style)" cx="\(text: x(point.at))" cy="\(text: y(value))" r="\(text: ink == .bad ? 6 : 4)">\
+                <title>\(text: point.at.day): \(text: TimeText.short(value))</title></circle>
+                """
+        }
+        let allowed = limit.map { level(y($0), "limit", $0.text, note: "allowed") }
+        // Their words must not lie on each other.
+        let hasRoom = y(worst) < Self.bottom - 14 && limit.map { abs(y($0) - y(worst)) > 14 } ?? true
+        let ends: HTML = """
+            <text x="\(text: Self.left)" y="\(text: Self.bottom + 20)">\(text: first.day)</text>\
+            <text x="\(text: Self.left + Self.width)" y="\(text: Self.bottom + 20)" text-anchor="end">\(text: last.day == first.day ? "" : last.day)</text>
+            """
+        return """
+            <svg class="curve" viewBox="0 0 460 210" role="img" aria-label="\(text: label); the figures follow">\(each: doubts)\
+            \(level(Self.bottom, "axis", "0"))\(level(y(worst), "axis", TimeText.short(worst)), if: hasRoom)\(maybe: allowed)\
+            \(each: lines + dots)\(ends)</svg>
+            """
+    }
+
+    private func level(_ y: Int, _ style: HTML, _ value: String, note: String = "") -> HTML {
+        """
+        <path class="\(style)" d="M\(text: Self.left) \(text: y)h\(text: Self.width)"/>\
+        <text x="\(text: Self.left - 6)" y="\(text: y + 4)" text-anchor="end">\(text: value)</text>\
+        <text x="\(text: Self.left + Self.width)" y="\(text: y - 6)" text-anchor="end">\(text: note)</text>
+        """
+    }
+
+    // In the units of its `viewBox`.
+    private static let left = 58
+    private static let width = 398
+    private static let bottom = 182
+    private static let height = 160
+}

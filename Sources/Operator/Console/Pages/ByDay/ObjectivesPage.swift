@@ -1,0 +1,92 @@
+import Domain
+import OperatorAPI
+import Reports
+
+extension Page {
+    /// What each failover would cost now, beside what its plan allows.
+    static func objectives(_ all: [ObjectivesView], _ view: RenderContext) -> Page {
+        let rows = all.map { one -> [HTML] in
+            [
+                view.link(one.application, to: view.places.place(of: .objectives, one.application)),
+                "\(each: one.targets.map { "<p>\(HTML(ObjectivesText.loss(in: $0, one)))</p>" })",
+                "\(text: one.objectives.rpo?.text ?? "no limit")",
+                HTML(ObjectivesText.recovery(one.recovery, within: one.objectives.rto)),
+                "\(text: one.objectives.rto?.text ?? "no limit")",
+            ]
+        }
+        let table = HTML.table(["Application", "Data lost", "Allowed (RPO)", "Recovery", "Allowed (RTO)"], rows)
+        return Page(byDay: "What a failover would cost now", "<p>A name leads to its last 14 days.</p>\(table)")
+    }
+}
+
+/// How one application has kept its objectives: two curves against the plan's limits, each with its figures.
+struct ObjectivesPage {
+    let history: ObjectivesHistoryView
+    let view: RenderContext
+
+    private var days: [ExposureDay] { history.days.reversed() }
+
+    var page: Page {
+        let file = view.places.place(of: .objectives, history.application) + "/days.csv"
+        let main: HTML = """
+            <div class="pair"><section><h2>Data that a failover would have lost</h2>\(exposure)</section>\
+            <section><h2>Time to recover</h2>\(recoveries)</section></div>\
+            <div class="acts"><a class="button" href="\(text: file)">Save the days as CSV</a></div>
+            """
+        return Page(byDay: "Objectives of \(history.application)", main, isLive: false)
+    }
+
+    private var exposure: HTML {
+        guard !days.isEmpty else {
+            return
+                "<p>Nothing was measured yet. Where a check measures the loss, each hour is added when it is over.</p>"
+        }
+        func total(_ part: (ExposureDay) -> Duration) -> String { days.map(part).reduce(.zero, +).brief.text }
+        let points = days.map { day in
+            Curve.Point(at: day.start, value: day.worst, isDoubtful: day.hours.contains(.unknown))
+        }
+        let rows = history.days.map { day -> [HTML] in
+            ([day.start.day, day.worst.map(TimeText.short) ?? "unknown"]
+                + [day.exceeded, day.unknown, day.watched].map(\.brief.text))
+                .map { "\(text: $0)" }
+        }
+        return """
+            <p>Too much for \(text: total(\.exceeded)), unknown for \(text: total(\.unknown)), watched for \(text: total(\.watched)).</p>\
+            \(Curve(points: points, limit: history.objectives.rpo, isDaily: true).html("The worst of each day"))\
+            <p class="soft">The worst of each day. Hatched: unknown for a while.</p>\
+            <details><summary>Figures</summary>\(HTML.table(["Day", "Worst", "Too much", "Unknown", "Watched"], rows))</details>
+            """
+    }
+
+    private var recoveries: HTML {
+        guard !history.recoveries.isEmpty else { return "<p>There was no recovery yet.</p>" }
+        let late = history.recoveries.count { one in history.objectives.rto.map { one.took > $0 } ?? false }
+        let points = history.recoveries.reversed().map { Curve.Point(at: $0.began, value: $0.took) }
+        let rows = history.recoveries.map { one -> [HTML] in
+            let kind = one.drill.map { "drill \($0)" } ?? one.kind.rawValue
+            return [view.link(one.execution, to: view.places.place(of: one.execution))]
+                + [one.began.text, "\(one.place) (\(kind))", TimeText.short(one.took)].map { "\(text: $0)" }
+        }
+        return """
+            <p>\(text: late) of \(text: points.count) took longer than the plan allows.</p>\
+            \(Curve(points: points, limit: history.objectives.rto, isDaily: false).html("How long each recovery took"))\
+            <p class="soft">From the first bad sign, or the order, until the region was healthy.</p>\
+            <details><summary>Figures</summary>\(HTML.table(["Execution", "Began", "Where", "Took"], rows))</details>
+            """
+    }
+}
+
+extension ObjectivesHistoryView {
+    /// In seconds; what is unknown stays empty.
+    var csv: String {
+        let rows = days.reversed().map { day in
+            let times = [day.worst, objectives.rpo, day.exceeded, day.unknown, day.watched]
+            return ([day.start.day] + times.map { $0.map { "\(Double($0.wholeMilliseconds) / 1000)" } ?? "" }).joined(
+                separator: ","
+            )
+        }
+        return (["day,worst_seconds,allowed_seconds,exceeded_seconds,unknown_seconds,watched_seconds"] + rows).map {
+            $0 + "\r\n"
+        }.joined()
+    }
+}

@@ -1,0 +1,110 @@
+import Domain
+import OperatorAPI
+import Reports
+
+/// Before an order that is not simply the plan's next step: what it means, its dry run, and the reason for the journal.
+struct ConfirmationPage {
+    let order: ConsoleAction
+    /// Of a move.
+    let dryRun: MoveView?
+    /// Of a drill.
+    let changes: [String]
+    /// Where to go back to, and what was written at an earlier try.
+    let fields: [String: String]
+    let view: RenderContext
+
+    var page: Page {
+        var view = view
+        view.here = view.places.own(fields["back"])
+        let choices = order.choices(in: view.sight.status)
+        let act = dryRun.map { pinned($0) } ?? order
+        let seen = dryRun.map { ConfirmedCost($0) } ?? (choices.isEmpty ? nil : ConfirmedCost(choices.map(\.choice)))
+        let costs = choices.sorted { $0.choice.loss ?? .zero > $1.choice.loss ?? .zero }.map { "\($0): \($1.text)." }
+        let lines = (occasion + costs + changes.map { "\($0.asSentence)." }).map { line -> HTML in
+            #"<p class="lead strong">\#(text: line)</p>"#
+        }
+        let form = view.form(act, seen: seen, fields: field, isDenied: dryRun?.denials.isEmpty == false)
+        // What holds for this case comes before the button, and what holds in general after it.
+        let help: HTML = #"<p class="lead" id="help">\#(text: order.help)</p>"#
+        let isUnexplained = lines.isEmpty && dryRun == nil
+        let main: HTML = """
+            <section id="head"><h1>\(text: act.label)?</h1>\(each: lines)\(help, if: isUnexplained)</section>\
+            \(maybe: dryRun.map { run($0, view) })\(form)\(view.typed(act.line))\(view.off)\(help, if: !isUnexplained)\
+            <p id="back">\(view.link("Back, and do nothing", to: view.here))</p>
+            """
+        return Page(title: "\(act.label)?", layout: .narrow, main: main, hasFields: true)
+    }
+
+    /// What the order answers or ends.
+    private var occasion: [String] {
+        guard let status = view.sight.status else { return [] }
+        switch order.command {
+        case .answer(let id, _, _): return status.questions.filter { $0.id == id }.map(\.text)
+        case .reviewPlan(let id, _):
+            return status.applications.filter { $0.application == id }.map {
+                "This is about version \($0.planVersion), which is in force now."
+            }
+        case .unfreeze(let id, _):
+            let freeze = id == nil ? status.freeze : status.applications.first { $0.application == id }?.freeze
+            let count = id == nil ? status.applications.count : 1
+            let (what, each) = count > 1 ? ("all \(count) applications", "each of them") : ("it", "it")
+            let then = "Holdfast may then move and repair \(each) by itself again, unless another freeze holds it."
+            return freeze.map { ["\($0.by) has frozen \(what): \($0.reason)", then] } ?? []
+        case _: return []
+        }
+    }
+
+    /// The move goes where its dry run has said.
+    private func pinned(_ run: MoveView) -> ConsoleAction {
+        guard order.move?.target == nil, let target = run.target else { return order }
+        return (try? view.action("\(order.text) --to \(target)")) ?? order
+    }
+
+    private var field: HTML? {
+        guard let field = order.field else { return nil }
+        let label = field == .reason ? "Your reason, for the journal" : "To whom, by the name in their certificate"
+        return """
+            <label>\(text: label)<input name="written" value="\(text: fields["written"] ?? "")" autocomplete="off" required></label>
+            """
+    }
+
+    private func run(_ run: MoveView, _ view: RenderContext) -> HTML {
+        let lines = MoveText.lines(run).map { line -> HTML in "<li>\(HTML(line))</li>" }
+        let accepted =
+            (order.move?.overrides.map(\.meaning) ?? [])
+            + [order.move?.acceptedLoss.map { "up to \($0.text) of writes are lost, should the estimate still grow" }]
+            .compactMap(\.self)
+        let warnings = ((run.warnings ?? []) + accepted.map { "You accept that \($0)." }).map { one -> HTML in
+            #"<li class="wait strong">\#(text: one)</li>"#
+        }
+        // Nothing is to be accepted for a move that would stay denied.
+        let options = run.denials.map(Self.acceptance)
+        let ways = (options.contains(nil) ? [] : options).compactMap(\.self).unique.map { option -> HTML in
+            let meaning = GateOverride(rawValue: String(option.drop { $0 != " " }.dropFirst()))?.meaning
+            let words = "Look again, accepting that \(meaning ?? "these writes are lost")"
+            return "<li>\(view.asking(words, "\(order.text) \(option)", isButton: false))</li>"
+        }
+        let verdict =
+            !run.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it can go" : "it can go, but read this"
+        return """
+            <section class="answer" id="dry-run"><h2>Dry run: \(text: verdict)</h2>\
+            <ul class="plain">\(each: lines + warnings + ways)</ul></section>
+            """
+    }
+
+    /// The option that a denial itself names; the console offers no other.
+    private static func acceptance(of denial: Denial) -> String? {
+        denial.reason.firstMatch(of: /--(override|accept-loss) [a-z0-9-]+/).map { String($0.0) }
+    }
+}
+
+extension GateOverride {
+    fileprivate var meaning: String {
+        switch self {
+        case .targetHealth: "the target may not be able to serve"
+        case .readiness: "the move may stop halfway, with customers not served"
+        case .unknownLoss: "any number of writes may be lost"
+        case .oldPrimary: "all that was written since the target was left is lost"
+        }
+    }
+}

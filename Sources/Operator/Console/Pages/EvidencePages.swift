@@ -1,0 +1,42 @@
+import Domain
+import OperatorAPI
+import Reports
+
+// The pages behind an application's own: all about one execution, and all about one region.
+
+extension Page {
+    static func execution(_ progress: ExecutionProgress, _ view: RenderContext) -> Page {
+        let execution = progress.view
+        let title = "\(execution.id): \(ExecutionText.state(of: execution).plain)"
+        let lines = [execution.reason].compactMap(\.self) + execution.waitingFor.map { "waits for \($0)" }
+        let stuck = execution.steps.filter { [.failed, .inDoubt].contains($0.state) }.flatMap { step in
+            ["retry", "skip"].map {
+                view.asking("\($0.asSentence) \(step.id)", "executions \($0) \(execution.id) \(step.id)")
+            }
+        }
+        let acts: HTML =
+            #"<div class="acts">\#(each: stuck)\#(view.asking("Abort", "executions abort \(execution.id)"))</div>"#
+        let output = progress.output.map { FollowLog.line($0).plain }.joined(separator: "\n")
+        let main: HTML = """
+            <section><h1 aria-live="polite">\(text: title)</h1><p class="lead">\
+            \(view.link(execution.application, to: view.places.place(of: execution.application))) \
+            \(text: ExecutionText.move(of: execution)) (\(text: execution.occasion))</p>\(HTML.list(lines))\
+            \(acts, if: execution.outcome == nil)</section>\(RunbookBars(execution: execution, view: view).html)\
+            <section><h2>What its hooks have printed</h2><pre>\(text: output.isEmpty ? "nothing" : output)</pre></section>
+            """
+        return Page(title: title, main: main)
+    }
+
+    /// Why a region is judged as it is.
+    static func region(_ explanation: ExplanationView, of application: ApplicationID?, _ view: RenderContext) -> Page {
+        let title = "The evidence about \(explanation.region)"
+        let sections = explanation.judgements.filter { application == nil || $0.application == application }.map {
+            one -> HTML in
+            """
+            <section><h2>For \(view.link(one.application, to: view.places.place(of: one.application))): \
+            \(HTML(one.state.judgement))</h2>\(HTML.list(one.evidence + one.missing.map { "missing: \($0)" }))</section>
+            """
+        }
+        return Page(title: title, layout: .narrow, main: "<h1>\(text: title)</h1>\(each: sections)")
+    }
+}

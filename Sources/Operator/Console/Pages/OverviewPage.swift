@@ -1,0 +1,120 @@
+import Domain
+import OperatorAPI
+import Reports
+
+/// All applications: first those that need a person, and only the names of those that are well.
+struct OverviewPage {
+    let status: StatusView
+    /// A part of the name of an application or of its region.
+    let find: String
+    let view: RenderContext
+
+    var page: Page {
+        guard !status.applications.isEmpty else {
+            let title = view.sight.takesOrders ? "No plan is applied yet" : "No application is known"
+            let next: HTML = "<p>Next: <code>holdfast plan apply FILE --reason WHY</code></p>"
+            return Page(title: title, main: "<h1>\(text: title)</h1>\(next, if: view.sight.takesOrders)")
+        }
+        let found = status.applications.filter { one in
+            find.isEmpty
+                || [one.application.rawValue, one.activeRegion.rawValue].contains { $0.contains(find.lowercased()) }
+        }
+        let groups = Dictionary(grouping: found, by: need)
+        let sections: [(Briefing.Need, String, Mark)] = [
+            (.action, "Need you", .ask), (.patience, "Go on by themselves", .go),
+            (.repair, "Serve, but need a repair", .no),
+        ]
+        let main: HTML = """
+            <section id="head"><h1 aria-live="polite">\(text: headline)</h1>\(lead)\(shares)</section>\
+            <form id="find" class="find" role="search"><input type="search" name="find" value="\(text: find)" data-keys="/" \
+            placeholder="Application or region" aria-label="Find an application or region"><button>Find</button></form>\
+            \(each: sections.compactMap { need, title, mark in groups[need].map { section(title, mark, $0) } })\
+            \(maybe: groups[.nothing].map(names))\("<p>No application has that name or region.</p>", if: found.isEmpty)
+            """
+        return Page(title: headline, main: main)
+    }
+
+    /// A question needs a person though the application may be well.
+    private func need(of application: ApplicationView) -> Briefing.Need {
+        question(of: application) == nil ? application.told.need : .action
+    }
+
+    private func question(of application: ApplicationView) -> QuestionView? {
+        status.questions.first { $0.application == application.application }
+    }
+
+    private var headline: String {
+        let all = status.applications
+        let (needy, unserved) = (all.count { need(of: $0) == .action }, all.count { $0.told.service != .served })
+        if needy > 0 { return "\(needy) of \(all.count) applications need\(needy == 1 ? "s" : "") you" }
+        if unserved > 0 { return "Customers may be without \(unserved) of \(all.count) applications" }
+        return "Customers can use all \(all.count) applications"
+    }
+
+    private var lead: HTML {
+        let rows = status.openIncidents.prefix(Self.mostIncidents).map { incident -> HTML in
+            """
+            <p class="lead">\(view.link(incident.id, to: view.places.place(of: incident.id))) \(text: incident.title) \
+            <span class="soft">· \(text: view.times.relative(incident.openedAt)) ·</span> \(HTML(IncidentText.state(of: incident)))</p>
+            """
+        }
+        let frozen: HTML? = status.freeze.map {
+            """
+            <p class="lead"><b class="wait">Everything is frozen</b> by \(text: $0.by): \(text: $0.reason). \
+            \(view.asking("End the freeze", "unfreeze", isButton: false))</p>
+            """
+        }
+        return "<div>\(maybe: frozen)\(each: rows)</div>"
+    }
+
+    private var shares: HTML {
+        let all = status.applications
+        let kinds: [(Briefing.Service, Mark, String)] = [
+            (.served, .ok, "served"), (.unknown, .ask, "in doubt"), (.notServed, .no, "not served"),
+        ]
+        var (bars, keys, before) = ([HTML](), [HTML](), 0)
+        for (service, mark, words) in kinds {
+            let count = all.count { $0.told.service == service }
+            guard count > 0 else { continue }
+            bars.append(#"<rect class="\#(mark.ink.style)" x="\#(text: before)" width="\#(text: count)" height="1"/>"#)
+            keys.append("<li>\(mark.html()) \(text: count) \(text: words)</li>")
+            before += count
+        }
+        return """
+            <svg class="share" viewBox="0 0 \(text: all.count) 1" preserveAspectRatio="none" aria-hidden="true">\(each: bars)</svg>\
+            <ul class="key">\(each: keys)</ul>
+            """
+    }
+
+    private func section(_ title: String, _ mark: Mark, _ applications: [ApplicationView]) -> HTML {
+        let rows = applications.sorted { ($0.told.rank, $0.application) < ($1.told.rank, $1.application) }.map {
+            one -> HTML in
+            let told = one.told
+            let detail = question(of: one)?.text ?? told.wrong.first ?? told.waitsFor ?? ""
+            return """
+                <li>\(mark.html())\(view.link(one.application, to: view.places.place(of: one.application)))\
+                <p>\(text: told.headline). <span class="soft">\(text: detail)</span></p>\
+                <span class="soft">\(text: told.since.map { TimeText.short(status.at - $0) } ?? "")</span></li>
+                """
+        }
+        return
+            #"<section id="\#(text: mark.rawValue)-rows"><h2>\#(text: title)</h2><ul class="rows">\#(each: rows)</ul></section>"#
+    }
+
+    private func names(_ applications: [ApplicationView]) -> HTML {
+        let groups = Dictionary(grouping: applications, by: \.activeRegion).sorted { $0.key < $1.key }.map {
+            region,
+            all -> HTML in
+            let names = all.map { one -> HTML in
+                "<li>\(view.link(one.application, to: view.places.place(of: one.application)))</li>"
+            }
+            return """
+                <div class="group"><h3>\(text: region) <span class="soft">\(text: all.count)</span></h3>\
+                <ul class="names">\(each: names)</ul></div>
+                """
+        }
+        return #"<section id="well"><h2>Nothing to do for \#(text: applications.count)</h2>\#(each: groups)</section>"#
+    }
+
+    private static let mostIncidents = 3
+}

@@ -1,0 +1,152 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// What one page has to say, and the frame around it: where one is, how old the page is, and what has come of an order.
+struct Page {
+    enum Layout: String {
+        case wide
+        case narrow
+        case app
+    }
+
+    /// It says the state, so that the tab does too.
+    var title: String
+    var layout = Layout.wide
+    var main: HTML
+    /// Whether live.js keeps it fresh.
+    var isLive = true
+    /// Whether people write in it: then it is not loaded again without scripts.
+    var hasFields = false
+    /// Whether live.js fetches it every few seconds, and not each second.
+    var refreshesSlowly = false
+    /// Why it lacks its facts.
+    var trouble: String?
+
+    func reply(_ status: Int, _ view: RenderContext) -> PageReply {
+        let gone: HTML = """
+            <p id="gone" class="alarm" role="alert" data-alarm="\(text: view.places.place(["alarm"]))" hidden>\
+            <b>No news for <span class="age" aria-hidden="true"></span>.</b> \
+            This is how it was at <time></time>. Nothing can be ordered here until <code>holdfast console</code> answers again: \
+            does it still run, and do the controllers?</p>
+            """
+        let top: HTML = """
+            <a class="skip" href="#main">To the content</a>
+            <div id="top">\(bar(view))<div id="alarm" role="alert">\(maybe: alarm(view))</div>\
+            <div role="status">\(maybe: view.press.map(Self.said))</div></div>\(gone, if: isLive)
+            """
+        let warning = view.sight.takesOrders ? "" : view.sight.isStale ? "No news: " : "No quorum: "
+        return reply(status, view.places, top: top, warning: warning)
+    }
+
+    /// The frame; without `top` for a browser that has not signed in.
+    func reply(_ status: Int, _ places: ConsolePaths, top: HTML? = nil, warning: String = "") -> PageReply {
+        let keys: HTML =
+            "<footer><kbd>g</kbd> <kbd>a</kbd> applications · <kbd>g</kbd> <kbd>i</kbd> incidents · <kbd>/</kbd> find</footer>"
+        let page: HTML = """
+            <!doctype html>
+            <html lang="en">
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>\(text: warning + title) – Holdfast</title>
+            <link rel="icon" href="data:,">
+            <link rel="stylesheet" href="\(text: places.place(["console.css"]))">
+            <script type="module" src="\(text: places.place(["live.js"]))"></script>
+            \(#"<noscript><meta http-equiv="refresh" content="5"></noscript>"#, if: isLive && !hasFields)
+            <body>
+            \(Mark.shapes)
+            \(maybe: top.map { "<header>\($0)</header>" })
+            <main id="main" class="\(text: layout.rawValue)" tabindex="-1"\(" data-slow", if: refreshesSlowly)>\(main)</main>
+            \(keys, if: top != nil)
+            </html>
+
+            """
+        return PageReply(status: status, body: page.markup)
+    }
+
+    private func bar(_ view: RenderContext) -> HTML {
+        let open = view.sight.status?.openIncidents.count ?? 0
+        return """
+            <div class="bar"><a href="\(text: view.places.overview)">Holdfast</a><nav aria-label="Pages">\
+            <a href="\(text: view.places.overview)" data-keys="g a">Applications</a>\
+            <a href="\(text: view.places.incidents)" data-keys="g i">Incidents\(" (\(text: open))", if: open > 0)</a>\
+            \(each: ConsoleSection.allCases.map { #"<a class="day" href="\#(text: view.places.place(of: $0))">\#(text: $0.rawValue.asSentence)</a>"# })\
+            <a class="more" href="\(text: view.places.place(["more"]))">More</a></nav>\
+            \(age(view))</div>
+            """
+    }
+
+    /// Always a time, since a page without scripts stays as it was loaded.
+    private func age(_ view: RenderContext) -> HTML {
+        guard let status = view.sight.status else { return #"<p class="fresh bad">No news</p>"# }
+        let style: HTML = !view.sight.takesOrders ? "bad" : isLive ? "" : "soft"
+        let who: HTML = #" <span class="soft who">· from \#(text: status.controller)</span>"#
+        return #"<p class="fresh \#(style)"><time>\#(text: view.times.clock(status.at))</time>\#(who)</p>"#
+    }
+
+    /// Its figures change each second, so screen readers are told only that it has come.
+    private func alarm(_ view: RenderContext) -> HTML? {
+        let sight = view.sight
+        guard !sight.takesOrders else {
+            return trouble.map { #"<p class="alarm"><b>This page is not up to date:</b> \#(text: $0)</p>"# }
+        }
+        guard let status = sight.status, !sight.isStale else {
+            let since: HTML? = sight.status.map { " This is how it was at \(text: view.times.clock($0.at))." }
+            let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(sight.age))</span>"#
+            return """
+                <div class="alarm" id="stale"><b>No controller has answered\(lasting, if: sight.status != nil).</b>\(maybe: since) \
+                If most controllers are down, the fences close within seconds, and nothing moves. If your own network is well, \
+                run <code>systemctl start holdfast-controller</code> on their hosts.\(Self.why(sight.failures))</div>
+                """
+        }
+        let since = status.trouble.map { " since \(view.times.clock($0.since))" } ?? ""
+        return """
+            <div class="alarm" id="alone"><b>No decisions are possible\(text: since).</b> \
+            Nothing moves, and nothing can be ordered, until most controllers and their store answer. To see which are there: \
+            <code>holdfast controllers</code>\(Self.why([status.trouble?.reason ?? "no controller leads"]))</div>
+            """
+    }
+
+    /// They would fill a phone.
+    private static func why(_ reasons: [String]) -> HTML {
+        "\("<details><summary>Why</summary>\(HTML.list(reasons))</details>", if: !reasons.isEmpty)"
+    }
+
+    private static func said(_ press: ActionDispatcher.Press) -> HTML {
+        let line: HTML = "<code>\(text: press.order.line)</code>"
+        return switch press.outcome {
+        case .onItsWay: #"<p class="said taken">\#(Mark.go.html()) <b>On its way:</b> \#(line)</p>"#
+        case .done(let message, let time):
+            #"<p class="said taken">\#(Mark.ok.html()) <b>Done at \#(text: TimeText(now: time).clock(time)):</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
+        case .failed(let message), .heldBack(let message):
+            #"<p class="said">\#(Mark.no.html()) <b>\#(text: message)</b><br>You had pressed: \#(line)</p>"#
+        }
+    }
+}
+
+extension Page {
+    static func signIn(_ places: ConsolePaths, _ complaint: String? = nil) -> Page {
+        let main: HTML = """
+            <h1>Sign in</h1>\(maybe: complaint.map { #"<p class="bad">\#(text: $0)</p>"# })
+            <p>Each address lets one browser in. Press Enter where <code>holdfast console</code> runs to get another.</p>
+            <form id="sign-in" method="post" action="\(text: places.place(["sign-in"]))">
+            <label>The address that it has printed<input name="code" autocomplete="off" required></label><button>Sign in</button></form>
+            """
+        return Page(title: "Sign in", layout: .narrow, main: main, isLive: false)
+    }
+
+    /// After a press that was not passed on.
+    static func undone(_ reason: String, written: String, way: HTML) -> Page {
+        let kept: HTML = #"<p class="lines">You had written: \#(text: written)</p>"#
+        let main: HTML = "<h1>Nothing was done</h1><p>\(text: reason).</p>\(kept, if: !written.isEmpty)<p>\(way)</p>"
+        return Page(title: "Nothing was done", layout: .narrow, main: main, isLive: false)
+    }
+
+    /// In place of a page that cannot be made now. It becomes that page as soon as it can; one that is open takes only its alarm.
+    static func missing(_ reason: String, _ view: RenderContext) -> Page {
+        let title = "This cannot be shown now"
+        let main: HTML = "<h1>\(text: title)</h1><p>\(view.link("To the applications", to: view.places.overview))</p>"
+        return Page(title: title, main: main, trouble: reason)
+    }
+}

@@ -1,0 +1,202 @@
+import ArgumentParser
+import CPages
+import Client
+import Cryptography
+import Domain
+import OperatorAPI
+import Reports
+
+/// Answers a browser: lets it in, finds the page, and passes on what is pressed.
+final class Console: Sendable {
+    let entrance: ConsoleAuth
+    private let cluster: Cluster
+    private let root: any ParsableCommand.Type
+    private let environment: CommandEnvironment
+    let poller: StatusPoller
+    private let desk: ActionDispatcher
+
+    init(_ cluster: Cluster, root: any ParsableCommand.Type, in environment: CommandEnvironment) {
+        self.cluster = cluster
+        self.root = root
+        self.environment = environment
+        entrance = ConsoleAuth(time: environment.time)
+        poller = StatusPoller(cluster, in: environment)
+        desk = ActionDispatcher(cluster, poller, in: environment)
+    }
+
+    func answer(_ request: PageRequest) async -> PageReply {
+        var reply = if let refusal = await entrance.refusal(of: request) { refusal } else { await route(request) }
+        reply.headers.merge(Self.guards) { own, _ in own }
+        return reply
+    }
+
+    private func route(_ request: PageRequest) async -> PageReply {
+        let (path, isPost) = (Array(request.path.dropFirst()), request.method == "POST")
+        let places = ConsolePaths(folder: entrance.folder)
+        switch path {
+        case ["console.css"]: return Self.file(String(cString: holdfast_console_style()), "text/css")
+        case ["live.js"]: return Self.file(String(cString: holdfast_console_script()), "text/javascript")
+        case ["sign-in"] where isPost: return await signIn(request, places)
+        case _: break
+        }
+        guard let session = await entrance.session(of: request) else { return Page.signIn(places).reply(401, places) }
+        var view = RenderContext(
+            places: places,
+            token: session.token,
+            role: cluster.role,
+            root: root,
+            here: places.place(path)
+        )
+        guard !isPost else {
+            guard path == ["order"], ConsoleAuth.same(request.fields["token"], session.token) else {
+                return .text(403, "this form is not one of the console's own; nothing was done")
+            }
+            return await order(request.fields, view)
+        }
+        view.sight = await poller.sight()
+        if path == ["alarm"] {
+            return view.sight.takesOrders ? .text(200, "") : Page(title: "", main: "").reply(200, view)
+        }
+        if let key = request.fields["said"] { view.press = await desk.press(key) }
+        return await show(path, request.fields, view)
+    }
+
+    private func signIn(_ request: PageRequest, _ places: ConsolePaths) async -> PageReply {
+        switch await entrance.signIn(with: request.fields["code"] ?? "") {
+        case .admitted(let cookie):
+            var reply = PageReply.seeOther(places.overview)
+            reply.headers["set-cookie"] = cookie
+            return reply
+        case .wrongCode: return Page.signIn(places, "That address is wrong, or was used already.").reply(401, places)
+        case .tooMany: return Page.signIn(places, "Too many wrong addresses: wait a minute.").reply(429, places)
+        }
+    }
+
+    // MARK: Pages
+
+    private func show(_ path: [String], _ fields: [String: String], _ view: RenderContext) async -> PageReply {
+        // A page that is fetched each second would rather say that it is late.
+        let limit = Duration.seconds(path.count > 2 || path.first.flatMap(ConsoleSection.init) != nil ? 20 : 3)
+        let reply = await environment.result(within: limit) { [self] in
+            do throws(CommandFailure) { return try await find(path, fields, view) } catch {
+                let status =
+                    switch error.outcome {
+                    case .usage: 404
+                    case .refused: 409
+                    case .noQuorumOrLeader: 503
+                    case .done, .failed: 502
+                    }
+                return Page.missing(error.message, view).reply(status, view)
+            }
+        }
+        return reply ?? Page.missing("the controllers take long to answer", view).reply(503, view)
+    }
+
+    private func find(
+        _ path: [String],
+        _ fields: [String: String],
+        _ view: RenderContext
+    ) async throws(CommandFailure) -> PageReply {
+        guard let status = view.sight.status else {
+            throw CommandFailure(.noQuorumOrLeader, "no controller has answered yet")
+        }
+        let name = path.dropFirst().first ?? ""
+        let page: Page
+        switch (path.first, path.count) {
+        case (nil, _) where status.applications.count != 1:
+            page = OverviewPage(status: status, find: fields["find"] ?? "", view: view).page
+        case (nil, _), ("applications", 2):
+            let application = try status.applications.only(path.isEmpty ? nil : ApplicationID(name))[0]
+            page = ApplicationPage(application: application, status: status, view: view).page
+        case ("regions", 2):
+            let explanation = try await cluster.ask(.explain(RegionID(name)))
+            page = .region(explanation, of: fields["application"].map { ApplicationID($0) }, view)
+        case ("executions", 2):
+            page = .execution(try await cluster.ask(.execution(ExecutionID(name), outputFrom: 0)), view)
+        case ("incidents", 1): page = .incidents(try await cluster.ask(.incidents(includeResolved: true)), view)
+        case ("incidents", 2): page = .incident(try await cluster.ask(.incident(IncidentID(name))), view)
+        case ("incidents", 3) where ["report", "report.md", "report.html"].contains(path[2]):
+            return try await report(IncidentID(name), as: path[2], view)
+        case ("more", 1): page = .more(view)
+        case ("objectives", 3) where path[2] == "days.csv":
+            return Self.download(
+                try await cluster.ask(.objectivesHistory(ApplicationID(name))).csv,
+                as: "\(name)-days.csv"
+            )
+        case ("confirm", 1):
+            let order = try view.action(fields["order"] ?? "")
+            var dryRun: MoveView?
+            if let move = order.move { dryRun = try await cluster.dryRun(move) }
+            let changes = try await changes(by: order.command)
+            page = ConfirmationPage(order: order, dryRun: dryRun, changes: changes, fields: fields, view: view).page
+        case (let first?, let count):
+            guard let screen = ConsoleSection(rawValue: first), count <= 2 else {
+                throw CommandFailure(.usage, "there is no such page")
+            }
+            page = try await screen.page(path.dropFirst().first, fields, from: cluster, view)
+        }
+        return page.reply(200, view)
+    }
+
+    /// What a drill changes, and how that is undone.
+    private func changes(by order: OperatorCommand) async throws(CommandFailure) -> [String] {
+        guard case .drill(let id, let application, _) = order else { return [] }
+        return try await cluster.ask(.drills).first { $0.drill == id && $0.application == application }?.changes ?? []
+    }
+
+    private func report(_ id: IncidentID, as file: String, _ view: RenderContext) async throws(CommandFailure)
+        -> PageReply
+    {
+        let incident = try await cluster.ask(.incident(id))
+        let document = try await IncidentReport(of: incident, from: cluster, at: environment.now).document
+        guard file != "report" else { return Page.report(document, of: id, view).reply(200, view) }
+        return Self.download(file == "report.md" ? document.markdown : document.html, as: "\(id)-\(file)")
+    }
+
+    // MARK: Orders
+
+    private func order(_ fields: [String: String], _ viewpoint: RenderContext) async -> PageReply {
+        var view = viewpoint
+        view.here = view.places.own(fields["back"])
+        let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
+        var (status, complaint, again) = (400, "The form is incomplete", view.here)
+        do throws(CommandFailure) {
+            let order = try ConsoleAction(fields["order"] ?? "", written: written, root: root)
+            if let key = fields["key"], key.count == 64 {
+                let outcome = await desk.take(order, key: key, seen: ConfirmedCost(field: fields["seen"]))
+                guard case .heldBack(let why) = outcome else {
+                    return .seeOther("\(view.here)?said=\(PercentEncoding.encode(key))")
+                }
+                (status, complaint) = (409, why)
+                if order.move != nil {
+                    again = view.places.confirmation(of: order.text, back: view.here, written: written)
+                }
+            }
+        } catch {
+            complaint = error.message
+        }
+        view.sight = await poller.sight()
+        let kept = written == RenderContext.pressed ? "" : written
+        return Page.undone(complaint, written: kept, way: view.link("Look again", to: again)).reply(status, view)
+    }
+
+    private static func file(_ text: String, _ type: String) -> PageReply {
+        PageReply(status: 200, type: "\(type); charset=utf-8", body: text)
+    }
+
+    private static func download(_ text: String, as name: String) -> PageReply {
+        var reply = file(text, "text/plain")
+        reply.headers["content-disposition"] = "attachment; filename=\(PercentEncoding.encode(name))"
+        return reply
+    }
+
+    /// With `no-referrer` browsers would not name the origin of a form.
+    private static let guards = [
+        "content-security-policy": """
+        default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; form-action 'self'; \
+        frame-ancestors 'none'; base-uri 'none'
+        """,
+        "referrer-policy": "same-origin", "x-content-type-options": "nosniff",
+        "cross-origin-resource-policy": "same-origin", "cross-origin-opener-policy": "same-origin",
+    ]
+}

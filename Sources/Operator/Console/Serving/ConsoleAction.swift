@@ -1,0 +1,101 @@
+import ArgumentParser
+import Client
+import Domain
+import HTTPAPI
+import OperatorAPI
+import Reports
+
+/// What a button does. It is a command line, read as the command line reads it, so it does the same as the command beside it.
+struct ConsoleAction: Sendable {
+    /// Without `holdfast`, and without what the person writes.
+    let words: [String]
+    let command: OperatorCommand
+    /// As it would be typed.
+    let line: String
+    /// What the command's help says.
+    let help: String
+    let field: Field?
+
+    /// What a person writes for it.
+    enum Field: Sendable {
+        case reason
+        /// The last argument.
+        case text
+    }
+
+    /// - Parameters:
+    ///   - text: a command line; a reason in it is left out.
+    ///   - written: the reason or the text, where it has one.
+    ///   - root: the `holdfast` command, which parses the text.
+    /// - Throws: if it is no order, or what was written is wrong.
+    init(_ text: String, written: String = "WHY", root: any ParsableCommand.Type) throws(CommandFailure) {
+        words = CommandText.words(of: text)
+        field =
+            switch words.prefix(2) {
+            case ["incidents", "ack"]: nil
+            case ["incidents", "note"], ["incidents", "hand-over"]: .text
+            case _: .reason
+            }
+        let rest =
+            switch field {
+            case nil: [String]()
+            case .text: written.hasPrefix("-") ? ["--", written] : [written]
+            case .reason: written.hasPrefix("-") ? ["--reason=\(written)"] : ["--reason", written]
+            }
+        let parsed: any ParsableCommand
+        do { parsed = try root.parseAsRoot(words + rest) } catch {
+            throw CommandFailure(.usage, root.message(for: error))
+        }
+        guard let order = (parsed as? any OperatorCommandSource)?.order else {
+            throw CommandFailure(.usage, "the console has no button for holdfast \(text): type it")
+        }
+        let configuration = type(of: parsed).configuration
+        command = order
+        line = (["holdfast"] + (words + rest).map(ShellText.word)).joined(separator: " ")
+        help = "\(configuration.abstract) \(configuration.discussion.prefix { $0 != "\n" })"
+    }
+
+    var text: String { words.joined(separator: " ") }
+
+    var move: MoveRequest? { if case .move(let order) = command { order } else { nil } }
+
+    /// Where it is one side of a choice that is open now: for several applications, if it ends the freeze of all.
+    func choices(in status: StatusView?) -> [(application: ApplicationID, choice: Briefing.Choice)] {
+        status?.choices(selectedBy: words) ?? []
+    }
+
+    /// On its button: the act, never "OK".
+    var label: String {
+        switch command {
+        case .answer(_, let isApproved, _): isApproved ? "Yes, go on" : "No, do not go on"
+        case .retry(_, let step, _): "Retry \(step)"
+        case .skip(_, let step, _): "Skip \(step)"
+        case .abort(let execution, _): "Abort the runbook \(execution)"
+        case .move(let order): "\(order.kind.act) \(order.application)\(order.target.map { " to \($0)" } ?? "")"
+        case .freeze(let application, _, _): "Freeze \(application?.rawValue ?? "all applications")"
+        case .unfreeze(let application, _): "End the freeze of \(application?.rawValue ?? "all applications")"
+        case .declare(let application, let region, _): "Declare \(application) active in \(region)"
+        case .adoptDNS(_, let group, _, _): "Adopt the DNS records \(group)"
+        case .drill(let drill, let application, _): "Run the drill \(drill) of \(application) now"
+        case .drain(let agent, _): "Drain \(agent)"
+        case .undrain(let agent, _, _): "Take \(agent) back into use"
+        case .reviewPlan(let application, _): "Record your review of the plan of \(application)"
+        case .finishAction(let action, _): "Record that \(action) is done"
+        case .acknowledge: "Acknowledge"
+        case .note: "Add the note"
+        case .handOver: "Hand over"
+        case .resolve(let incident, _): "Resolve \(incident)"
+        case _: "Run holdfast \(text)"
+        }
+    }
+}
+
+extension MoveRequest.Kind {
+    var act: String {
+        switch self {
+        case .failover: "Fail over"
+        case .switchover: "Switch over"
+        case .failback: "Fail back"
+        }
+    }
+}

@@ -1,0 +1,69 @@
+import ArgumentParser
+import Client
+import Domain
+import Ports
+
+/// `holdfast api`.
+package struct APICommand: RunnableCommand {
+    package static let configuration = CommandConfiguration(
+        commandName: "api",
+        abstract: "Serves every command as HTTP and JSON, for programs that have a token.",
+        discussion: """
+            It asks the controllers with your certificate, as every command does, and no token may do more than that allows. It keeps \
+            nothing, so you can run it in several regions. /v1/openapi.json describes it. Ctrl-C ends it.
+            """
+    )
+
+    @Option(help: ArgumentHelp("Where it listens. Other hosts can be served only with TLS.", valueName: "address:port"))
+    var listen = "127.0.0.1:7426"
+    @Option(help: ArgumentHelp("The certificate that callers are shown (PEM).", valueName: "file")) var tlsCert: String?
+    @Option(help: ArgumentHelp("Its key (PEM).", valueName: "file")) var tlsKey: String?
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup package var output: OutputOptions
+
+    package init() {}
+
+    package func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let place = try listener
+        let api = API(try connection.cluster(in: environment), in: environment)
+        let port: Int
+        do throws(PortError) {
+            port = try await environment.desktop.serve(place) { request in
+                var reply = await api.answer(request)
+                if place.tls != nil { reply.headers["strict-transport-security"] = "max-age=31536000" }
+                return reply
+            }
+        } catch {
+            throw CommandFailure(.failed, error.message)
+        }
+        let address =
+            "\(place.tls == nil ? "http" : "https")://\(place.host.contains(":") ? "[\(place.host)]" : place.host):\(port)/v1"
+        let hint = StyledText(
+            "Programs need a token: holdfast token add NAME --may look --for 90d. Ctrl-C ends it.",
+            .faint
+        )
+        try output.show(["address": address], in: environment, as: [StyledText(address, .accent), hint])
+        while (try? await environment.wait(.seconds(3600))) != nil {}
+    }
+
+    private var listener: Listener {
+        get throws(CommandFailure) {
+            let wantsAnyPort = listen.hasSuffix(":0")
+            guard let address = HostAndPort(wantsAnyPort ? listen.dropLast(2) : listen[...]),
+                wantsAnyPort || address.port != nil
+            else {
+                throw CommandFailure(.usage, "--listen needs an address and a port, such as 127.0.0.1:7426")
+            }
+            var place = Listener(host: address.host, port: Int(address.port ?? 0))
+            switch (tlsCert, tlsKey) {
+            case (let certificate?, let key?): place.tls = (certificate, key)
+            case (nil, nil) where ["127.0.0.1", "::1"].contains(address.host): break
+            case (nil, nil):
+                let remedy = "add --tls-cert FILE --tls-key FILE, or listen at 127.0.0.1 behind a proxy"
+                throw CommandFailure(.usage, "tokens would cross the network unencrypted at \(address.host): \(remedy)")
+            case _: throw CommandFailure(.usage, "--tls-cert and --tls-key go together: add the other")
+            }
+            return place
+        }
+    }
+}

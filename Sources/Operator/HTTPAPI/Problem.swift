@@ -1,0 +1,115 @@
+import Client
+import OperatorAPI
+
+/// Why a request was not carried out, as RFC 9457 has it.
+struct Problem: Error, Sendable {
+    /// Each is also a page below `/problems`.
+    enum Kind: String, CaseIterable, Sendable {
+        case usage
+        case signIn = "sign-in"
+        case role
+        case unknownName = "unknown-name"
+        case method
+        case refused
+        case notApplicable = "not-applicable"
+        case changed
+        case keyReused = "key-reused"
+        case bodyTooLarge = "body-too-large"
+        case headTooLarge = "headers-too-large"
+        case mediaType = "media-type"
+        case tooMany = "too-many"
+        case failed
+        case noQuorum = "no-quorum"
+        case notKnown = "not-known"
+
+        var about: (status: Int, title: String, advice: String) {
+            switch self {
+            case .usage: (400, "The request is wrong", "Correct it; /v1/openapi.json describes every route.")
+            case .signIn: (401, "No good token", "Send Authorization: Bearer TOKEN. holdfast token add makes one.")
+            case .role:
+                (
+                    403, "The role does not allow it",
+                    "The token and the server's certificate must both have the role that the detail names."
+                )
+            case .unknownName: (404, "There is no such thing", "The detail has the name that was probably meant.")
+            case .method: (405, "Another method is needed", "GET asks and changes nothing; POST orders.")
+            case .refused:
+                (409, "Refused by a safety rule", "It was not carried out. The view of a move has its denials.")
+            case .notApplicable: (409, "It does not fit how things stand", "Nothing was done.")
+            case .changed:
+                (409, "It would cost more by now", "Nothing was done. Show the briefing again, and ask again.")
+            case .keyReused:
+                (
+                    409, "The key belongs to another order",
+                    "This request has done nothing. Give each order a key of its own."
+                )
+            case .bodyTooLarge: (413, "The body is too large", "Nothing was done. The detail has the limit.")
+            case .headTooLarge: (431, "The headers are too large", "Nothing was done. The detail has the limit.")
+            case .mediaType: (415, "The body must be JSON", "Send Content-Type: application/json.")
+            case .tooMany: (429, "Too many", "Try again after the seconds of Retry-After.")
+            case .failed:
+                (502, "It has failed", "A controller, or a service that it has asked, says why in the detail.")
+            case .noQuorum:
+                (
+                    503, "No controller can answer now",
+                    "Send it again. An order may have been taken just before: use the same key."
+                )
+            case .notKnown:
+                (504, "It is not known whether it was done", "Send it again with the same key, or look at the journal.")
+            }
+        }
+    }
+
+    private struct Body: Encodable {
+        let type: String
+        let title: String
+        let status: Int
+        let detail: String
+        let view: UnwrappedView?
+    }
+
+    let kind: Kind
+    /// The command line's own sentence.
+    let detail: String
+    var view: OperatorView?
+    var headers: [String: String] = [:]
+
+    init(_ kind: Kind, _ detail: String) { (self.kind, self.detail) = (kind, detail) }
+
+    /// What has come of a command that was well formed.
+    init(_ failure: CommandFailure, of command: OperatorCommand) {
+        let kind: Kind =
+            switch (failure.detail, failure.outcome) {
+            case (.unknownName, _): .unknownName
+            case (.call(.token), _): .signIn
+            case (.call(.role), _): .role
+            case (.call(.keyReused), _): .keyReused
+            case (.call(.keyInUse), _): .notKnown
+            case (.changed, _): .changed
+            case (.inDoubt, _): command.isQuestion ? .noQuorum : .notKnown
+            case (nil, .usage): command.isQuestion ? .unknownName : .notApplicable
+            case (nil, .refused): .refused
+            case (nil, .noQuorumOrLeader): .noQuorum
+            case (nil, .failed), (nil, .done): .failed
+            }
+        self.init(kind, failure.message)
+        // A status without a leader is not what was asked for.
+        view = kind == .refused ? failure.view : nil
+    }
+
+    var reply: PageReply {
+        let (status, title, _) = kind.about
+        let body = Body(
+            type: "/problems/\(kind.rawValue)",
+            title: title,
+            status: status,
+            detail: detail,
+            view: view.map(UnwrappedView.init)
+        )
+        var headers = headers
+        if kind == .signIn { headers["www-authenticate"] = "Bearer" }
+        if kind == .tooMany || kind == .noQuorum { headers["retry-after"] = kind == .tooMany ? "60" : "2" }
+        let text = (try? JSONText.text(of: body)) ?? "{}"
+        return PageReply(status: status, type: "application/problem+json", headers: headers, body: text + "\n")
+    }
+}

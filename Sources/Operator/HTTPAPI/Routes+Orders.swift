@@ -1,0 +1,388 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+extension Field where Value == Bool {
+    fileprivate static let dryRun = truth("dryRun", "Show what would happen, and change nothing.")
+}
+
+extension Field where Value == StepID {
+    fileprivate static let step = name("step", "The step's id in the runbook.", example: "dns")
+}
+
+extension Field where Value == AgentID {
+    fileprivate static let agent = name("agent", "The agent's id.", example: "east-1")
+}
+
+extension Field where Value == Duration {
+    fileprivate static let freeze = duration("for", "For how long; by default until it is ended.", example: "2h")
+}
+
+extension Field where Value == ControllerID {
+    fileprivate static let controller = name("controller", "The controller's id.", example: "c4")
+}
+
+extension Input {
+    /// Where the command line needs none either.
+    fileprivate func anyReason() throws(CommandFailure) -> String { try maybe(.reason) ?? "no reason given" }
+}
+
+// The table of routes: what can be ordered.
+extension Route {
+    static let orders = recovery + incidents + upkeep
+
+    private static let recovery: [Route] = [
+        post(
+            "/applications/{application}/moves",
+            "move",
+            "Moves it to another region.",
+            like: "failover|switchover|failback {application}",
+            shows: [MoveView.self]
+        ) {
+            input throws(CommandFailure) in
+            .move(
+                MoveRequest(
+                    kind: try input.take(.choice("kind", "A failover leaves a failed region; the others are planned.")),
+                    application: try input.take(.application),
+                    target: try input.maybe(.name("target", "By default the plan decides.", example: "us-west-2")),
+                    reason: try input.take(.reason),
+                    acceptedLoss: try input.maybe(
+                        .duration("acceptedLoss", "The greatest loss of data that you accept.", example: "22m")
+                    ),
+                    overrides: try input.maybe(
+                        Field<GateOverride>.choice("", "").list("overrides", "Gates to override.")
+                    ) ?? [],
+                    dryRun: try input.maybe(.dryRun) ?? false
+                )
+            )
+        },
+        post(
+            "/applications/{application}/scenarios/{scenario}/run",
+            "runScenario",
+            "Runs a scenario that moves nothing.",
+            like: "run {application} {scenario}",
+            shows: [RunView.self, ExecutionProgress.self]
+        ) {
+            input throws(CommandFailure) in
+            .run(
+                try input.take(.name("scenario", "As in the plan.", example: "application-failure")),
+                application: try input.take(.application),
+                reason: try input.take(.reason),
+                dryRun: try input.maybe(.dryRun) ?? false
+            )
+        },
+        post(
+            "/applications/{application}/drills/{drill}/run",
+            "runDrill",
+            "Runs a drill now.",
+            like: "drill run {application} {drill}",
+            shows: [MoveView.self, ExecutionProgress.self]
+        ) {
+            input throws(CommandFailure) in
+            .drill(
+                try input.take(.name("drill", "As in the plan.", example: "weekly-restore")),
+                application: try input.take(.application),
+                reason: try input.anyReason()
+            )
+        },
+        answer,
+        post(
+            "/executions/{execution}/retry",
+            "retryStep",
+            "Tries a failed step again.",
+            like: "executions retry {execution} STEP"
+        ) {
+            input throws(CommandFailure) in
+            .retry(try input.take(.execution), step: try input.take(.step), reason: try input.take(.reason))
+        },
+        post(
+            "/executions/{execution}/skip",
+            "skipStep",
+            "Goes on without a failed step.",
+            like: "executions skip {execution} STEP"
+        ) {
+            input throws(CommandFailure) in
+            .skip(try input.take(.execution), step: try input.take(.step), reason: try input.take(.reason))
+        },
+        post(
+            "/executions/{execution}/abort",
+            "abortExecution",
+            "Stops its steps; nothing is moved back.",
+            like: "executions abort {execution}"
+        ) {
+            input throws(CommandFailure) in .abort(try input.take(.execution), reason: try input.take(.reason))
+        },
+        post("/freeze", "freezeAll", "Stops automatic actions and new moves of all applications.", like: "freeze") {
+            input throws(CommandFailure) in
+            .freeze(application: nil, reason: try input.take(.reason), duration: try input.maybe(.freeze))
+        },
+        post("/unfreeze", "unfreezeAll", "Ends the freeze of everything.", like: "unfreeze") {
+            input throws(CommandFailure) in .unfreeze(application: nil, reason: try input.take(.reason))
+        },
+        post(
+            "/applications/{application}/freeze",
+            "freeze",
+            "Stops its automatic actions and new moves.",
+            like: "freeze {application}"
+        ) {
+            input throws(CommandFailure) in
+            .freeze(
+                application: try input.take(.application),
+                reason: try input.take(.reason),
+                duration: try input.maybe(.freeze)
+            )
+        },
+        post("/applications/{application}/unfreeze", "unfreeze", "Ends its freeze.", like: "unfreeze {application}") {
+            input throws(CommandFailure) in
+            .unfreeze(application: try input.take(.application), reason: try input.take(.reason))
+        },
+        post(
+            "/applications/{application}/declare",
+            "declare",
+            "Says where it is active, after a restore.",
+            like: "declare {application}"
+        ) {
+            input throws(CommandFailure) in
+            .declare(
+                application: try input.take(.application),
+                active: try input.take(.name("active", "The region that has the newest data.", example: "us-east-1")),
+                reason: try input.take(.reason)
+            )
+        },
+    ]
+
+    private static let answer = Route(
+        method: "POST",
+        path: "/questions/{question}/answer",
+        name: "answerQuestion",
+        summary: "Says yes or no to an open question.",
+        commandLine: "approve|reject {question}",
+        output: .report([])
+    ) { input throws(CommandFailure) in
+        let question: QuestionID = try input.take(.name("question", "The question's id.", example: "Q-1"))
+        let isApproved = try input.take(.truth("isApproved", "Whether it is a yes."))
+        let order = OperatorCommand.answer(question, isApproved: isApproved, reason: try input.anyReason())
+        let meaning =
+            "The loss of the briefing that the person has read. If a yes would cost clearly more by now, nothing is done."
+        let seen = try input.maybe(.duration("seenLoss", meaning, example: "41s", mayBeZero: true))
+        return Work(command: order) { visitor throws(CommandFailure) in
+            if let seen, isApproved { try await visitor.require(seen, isLossOf: question) }
+            return try await visitor.give(order)
+        }
+    }
+
+    private static let incidents: [Route] = [
+        post(
+            "/incidents/{incident}/acknowledge",
+            "acknowledgeIncident",
+            "Stops its escalation.",
+            like: "incidents ack {incident}"
+        ) {
+            input throws(CommandFailure) in .acknowledge(try input.take(.incident))
+        },
+        post(
+            "/incidents/{incident}/note",
+            "noteOnIncident",
+            "Adds a note to its timeline.",
+            like: "incidents note {incident} TEXT"
+        ) {
+            input throws(CommandFailure) in
+            .note(
+                try input.take(.incident),
+                text: try input.take(.text("text", "The note.", example: "The provider knows."))
+            )
+        },
+        post("/incidents/{incident}/resolve", "resolveIncident", "Ends it.", like: "incidents resolve {incident}") {
+            input throws(CommandFailure) in .resolve(try input.take(.incident), reason: try input.take(.reason))
+        },
+        post(
+            "/incidents/{incident}/hand-over",
+            "handOverIncident",
+            "Has another person lead.",
+            like: "incidents hand-over {incident} PERSON"
+        ) {
+            input throws(CommandFailure) in
+            .handOver(
+                try input.take(.incident),
+                to: try input.take(.name("to", "The name in the person's certificate.", example: "jane"))
+            )
+        },
+        post("/actions", "addAction", "Notes what a person has promised.", like: "actions add TEXT") {
+            input throws(CommandFailure) in
+            .promise(
+                text: try input.take(.text("text", "What is to be done.", example: "Add a second resolver")),
+                owner: try input.take(.text("owner", "Who does it.", example: "jane", longest: 200)),
+                due: try input.take(.day("due", "When it is due.")),
+                incident: try input.maybe(.incident),
+                application: try input.maybe(.application)
+            )
+        },
+        post("/actions/{action}/done", "finishAction", "Says that it is done.", like: "actions done {action}") {
+            input throws(CommandFailure) in
+            .finishAction(
+                try input.take(.name("action", "The action's id.", example: "A-1")),
+                reason: try input.maybe(.reason) ?? "done"
+            )
+        },
+        post(
+            "/applications/{application}/plan/review",
+            "reviewPlan",
+            "Says that the applied plan was reviewed.",
+            like: "plan review {application}"
+        ) {
+            input throws(CommandFailure) in .reviewPlan(try input.take(.application), reason: try input.take(.reason))
+        },
+    ]
+
+    private static let upkeep: [Route] = [
+        post(
+            "/plans",
+            "applyPlan",
+            "Applies a plan to the application that it names.",
+            like: "plan apply FILE",
+            shows: [PlanChangeView.self]
+        ) {
+            input throws(CommandFailure) in
+            .applyPlan(
+                source: try input.take(
+                    .text(
+                        "source",
+                        "The plan (YAML), with no text in other files.",
+                        example: "version: 1",
+                        longest: 1 << 20
+                    )
+                ),
+                fileName: "source",
+                reason: try input.take(.reason),
+                dryRun: try input.maybe(.dryRun) ?? false,
+                overrides: try input.maybe(Field<PlanOverride>.choice("", "").list("overrides", "What you accept."))
+            )
+        },
+        post(
+            "/applications/{application}/dns/{group}/adopt",
+            "adoptDNS",
+            "Adopts a group of DNS records.",
+            like: "dns adopt {application} {group}"
+        ) {
+            input throws(CommandFailure) in
+            .adoptDNS(
+                application: try input.take(.application),
+                group: try input.take(.name("group", "As under dns in the plan.", example: "public")),
+                override: try input.maybe(
+                    .text("override", "The fingerprint that a refusal has named.", example: "1a2b", longest: 200)
+                ),
+                reason: try input.take(.reason)
+            )
+        },
+        post(
+            "/agents/{agent}/drain",
+            "drainAgent",
+            "Takes it out of use; its fences close.",
+            like: "agents drain {agent}"
+        ) {
+            input throws(CommandFailure) in .drain(agent: try input.take(.agent), reason: try input.take(.reason))
+        },
+        post("/agents/{agent}/undrain", "undrainAgent", "Takes it back into use.", like: "agents undrain {agent}") {
+            input throws(CommandFailure) in
+            .undrain(
+                agent: try input.take(.agent),
+                hasRejoined: try input.maybe(.truth("rejoined", "Its replaced database has rejoined as a standby."))
+                    ?? false,
+                reason: try input.take(.reason)
+            )
+        },
+        post(
+            "/channels/{channel}/test",
+            "testChannel",
+            "Sends a test page; each request sends one, even with the same key.",
+            like: "notify test {channel}"
+        ) {
+            input throws(CommandFailure) in
+            .testChannel(
+                try input.take(.name("channel", "As in the plan.", example: "on-call")),
+                application: try input.maybe(.application)
+            )
+        },
+        post("/controllers/add", "addControllers", "Gives running controllers a vote.", like: "controllers add ID") {
+            input throws(CommandFailure) in
+            .changeControllers(
+                .add(try input.take(Field.controller.list("controllers", "Their ids.", least: 1))),
+                reason: try input.take(.reason)
+            )
+        },
+        post("/controllers/remove", "removeControllers", "Takes their votes.", like: "controllers remove ID") {
+            input throws(CommandFailure) in
+            .changeControllers(
+                .remove(try input.take(Field.controller.list("controllers", "Their ids.", least: 1))),
+                reason: try input.take(.reason)
+            )
+        },
+        post(
+            "/controllers/{controller}/replace",
+            "replaceController",
+            "Gives its vote to another.",
+            like: "controllers replace {controller} ID"
+        ) {
+            input throws(CommandFailure) in
+            let new: ControllerID = try input.take(
+                .name("with", "The running controller that takes its place.", example: "c5")
+            )
+            return .changeControllers(.replace(try input.take(.controller), with: new), reason: try input.take(.reason))
+        },
+        post(
+            "/controllers/cancel",
+            "cancelChange",
+            "Gives up the change of controllers that is under way.",
+            like: "controllers cancel"
+        ) {
+            input throws(CommandFailure) in .changeControllers(.cancel, reason: try input.take(.reason))
+        },
+        addToken,
+        post("/tokens/{token}/remove", "removeToken", "Makes it worthless at once.", like: "token remove {token}") {
+            input throws(CommandFailure) in
+            .removeToken(try input.take(.name("token", "Its name.", example: "ci")), reason: try input.anyReason())
+        },
+    ]
+
+    private static let addToken = Route(
+        method: "POST",
+        path: "/tokens",
+        name: "addToken",
+        summary: "Makes a token that ends no later than yours. It is shown once, so a repetition is refused.",
+        commandLine: "token add NAME",
+        output: .view(Token.Report.self)
+    ) { input throws(CommandFailure) in
+        let token = Token()
+        let order = OperatorCommand.addToken(
+            try input.take(.name("name", "For the journal.", example: "ci", longest: 63)),
+            digest: token.digest,
+            may: try input.take(.choice("may", "What it allows.")),
+            lasts: try input.take(.duration("for", "How long it is good.", example: "1h")),
+            reason: try input.anyReason()
+        )
+        return Work(command: order) { visitor throws(CommandFailure) in
+            do throws(CommandFailure) { return try .json(token.report(try await visitor.cluster.send(order))) } catch {
+                guard error.detail == .call(.keyReused) else { throw error }
+                let remedy =
+                    "if that has added this token, it cannot be shown again: remove it, and add it with another key"
+                var failure = CommandFailure(.refused, "the key was used before; \(remedy)")
+                failure.detail = error.detail
+                throw failure
+            }
+        }
+    }
+}
+
+extension Route.Visitor {
+    /// A question that is no longer open is left to the controllers: they know whether this very answer has closed it.
+    fileprivate func require(_ seen: Duration, isLossOf question: QuestionID) async throws(CommandFailure) {
+        let status = try await cluster.ask(.status)
+        guard status.questions.contains(where: { $0.id == question }) else { return }
+        let choices = status.choices(selectedBy: ["approve", question.rawValue]).map(\.choice)
+        guard let objection = ConfirmedCost(loss: seen).objection(to: ConfirmedCost(choices)) else { return }
+        var failure = CommandFailure(.refused, "\(objection): nothing was done; look again")
+        failure.detail = .changed
+        throw failure
+    }
+}

@@ -1,0 +1,38 @@
+import Cryptography
+import Domain
+import OperatorAPI
+
+/// The secret of a program: 256 bits, behind a mark by which scanners for secrets can know it.
+package struct Token: Sendable {
+    /// What `--output json` prints of a new one.
+    package struct Report: Codable {
+        let outcome: String
+        let message: String
+        let token: String
+    }
+
+    package let text: String
+
+    package init() { text = "holdfast_\(RandomSecret.make())" }
+
+    /// `nil` for what cannot be one.
+    package init?(_ text: some StringProtocol) {
+        guard String(text).wholeMatch(of: /holdfast_[0-9a-f]{64}/) != nil else { return nil }
+        self.text = String(text)
+    }
+
+    package var digest: String { SHA256(of: text.utf8).hex }
+
+    package func report(_ answer: OperatorAnswer) -> Report {
+        Report(outcome: "done", message: answer.message, token: text)
+    }
+}
+
+/// Unguessable values for tokens, cookies and idempotency keys.
+package enum RandomSecret {
+    /// 256 bits from the system's secure generator, in hexadecimal.
+    package static func make() -> String {
+        var generator = SystemRandomNumberGenerator()
+        return Hex.encode((0..<4).flatMap { _ in withUnsafeBytes(of: generator.next()) { Array($0) } })
+    }
+}

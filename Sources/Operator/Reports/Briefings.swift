@@ -1,0 +1,35 @@
+import Domain
+import OperatorAPI
+
+extension ApplicationView {
+    /// Its briefing; of older controllers, that they give none.
+    package var told: Briefing {
+        if let briefing { return briefing }
+        let next = Briefing.Next("to see what they know", "holdfast status \(application)")
+        var told = Briefing(
+            .unknown,
+            .action,
+            headline: "\(application): the controllers are older than the console",
+            next: next
+        )
+        told.waitsFor = "an upgrade of the controllers"
+        return told
+    }
+}
+
+extension StatusView {
+    /// The open choices that this command line selects. Ending a cluster-wide freeze is a choice of several applications.
+    package func choices(selectedBy words: [String]) -> [(application: ApplicationID, choice: Briefing.Choice)] {
+        applications.flatMap { one in
+            one.told.choices.filter { $0.command.map(CommandText.words) == words }.map { (one.application, $0) }
+        }
+    }
+}
+
+/// A `holdfast` command line, as a briefing suggests it.
+package enum CommandText {
+    /// Its arguments, without the program name and without the reason.
+    package static func words(of text: String) -> [String] {
+        text.split(separator: " ").drop { $0 == "holdfast" }.prefix { $0 != "--reason" }.map(String.init)
+    }
+}

@@ -1,0 +1,44 @@
+import AgentFile
+import Client
+import Domain
+import YAML
+
+extension AgentResources {
+    /// The names that it has of a kind; of hooks none, since their commands need no rights.
+    func names(of noun: AgentNoun) -> [String] {
+        switch noun {
+        case .hook: []
+        case .database: databases.byName().map(\.name)
+        case .backup: backups.byName().map(\.name)
+        case .parameter: parameters.byName().map(\.name)
+        case .service: services.byName().map(\.name)
+        }
+    }
+
+    /// - Throws: what is wrong with the file; `holdfast-agent --check` says more.
+    package static func read(_ path: String) throws(CommandFailure) -> AgentResources {
+        let text = try TextFile.read(path)
+        let file = try? Tree(yaml: text)
+        for entry in file?.entries ?? [] {
+            guard let complaint = complaint(about: entry.key) else { continue }
+            throw CommandFailure(.failed, "\(path):\(entry.keyPlace.line): \(complaint)")
+        }
+        if let file, let resources = try? AgentResources(from: TreeDecoder(file)) { return resources }
+        throw CommandFailure(.failed, "\(path) is no agent.yaml: holdfast-agent --check --config \(path) says why")
+    }
+
+    /// Why nothing below a key of the file would get rights, though people expect it.
+    private static func complaint(about key: String) -> String? {
+        if key == "application" { return "this is a plan; write the agent.yaml of an agent after --agent" }
+        guard !sections.contains(key) else { return nil }
+        return key.suggestion(among: sections).map { "unknown key \"\(key)\"; \($0)" }
+    }
+}
+
+extension Optional {
+    /// What a section of agent.yaml defines, in the order of the names.
+    func byName<Name: Identifier, Definition>() -> [(name: String, definition: Definition)]
+    where Wrapped == [Name: Definition] {
+        (self ?? [:]).sorted { $0.key < $1.key }.map { ($0.key.rawValue, $0.value) }
+    }
+}

@@ -1,0 +1,49 @@
+import Client
+import Domain
+import OperatorAPI
+
+/// Drills as lines.
+package enum DrillText {
+    package static func lines(_ drills: [DrillView], _ times: TimeText) -> [StyledText] {
+        guard !drills.isEmpty else { return [StyledText("no plan has drills", .faint)] }
+        let changes = drills.flatMap { drill in
+            (drill.changes ?? []).map { StyledText("\(drill.drill): \($0)", .faint) }
+        }
+        return table(drills, times).lines() + changes
+    }
+
+    package static func overdue(_ drills: [DrillView], _ times: TimeText) -> [StyledText] {
+        drills.isEmpty ? [StyledText("no drill is overdue", .faint)] : table(drills, times).lines()
+    }
+
+    private static func table(_ drills: [DrillView], _ times: TimeText) -> Table {
+        var table = Table("APPLICATION", "DRILL", "SCENARIO", "EVERY", "LAST", "RESULT", "TOOK", "NEXT")
+        for drill in drills {
+            table.add(
+                StyledText(drill.application.rawValue),
+                StyledText(drill.drill.rawValue, .strong),
+                StyledText(drill.scenario.rawValue),
+                StyledText(drill.every.text),
+                drill.last.map { StyledText(times.both($0.beganAt)) } ?? StyledText("never", .faint),
+                result(of: drill),
+                StyledText(drill.last.map { TimeText.short($0.took) } ?? "–"),
+                next(drill, times)
+            )
+        }
+        return table
+    }
+
+    package static func result(of drill: DrillView) -> StyledText {
+        guard let last = drill.last else { return StyledText("–") }
+        return (last.outcome?.text ?? StyledText("running", .accent)) + StyledText(" (\(last.execution))", .faint)
+    }
+
+    /// When the next one is due, or what keeps a due one from starting.
+    package static func next(_ drill: DrillView, _ times: TimeText) -> StyledText {
+        if let region = drill.away { return StyledText("in \(region), moves back", .accent) }
+        let overdue = drill.isOverdue ? StyledText("overdue; ", .bad) : StyledText()
+        guard drill.dueAt <= times.now else { return overdue + StyledText(times.relative(drill.dueAt)) }
+        let reasons = drill.obstacles.joined(separator: "; ")
+        return overdue + (reasons.isEmpty ? StyledText("now") : StyledText("waits: \(reasons)", .warning))
+    }
+}

@@ -1,0 +1,98 @@
+import Client
+import Domain
+import OperatorAPI
+
+/// The news of an execution since the last look, as lines that are only ever appended.
+package struct FollowLog: Hashable, Sendable {
+    private struct Known: Hashable, Sendable {
+        var state: StepView.State
+        var attempt: Int
+        var compensation: StepView.State?
+        var question: String?
+    }
+
+    private var known: [String: Known] = [:]
+    private let isUnderWay: Bool
+    private var isBegun = false
+    /// What it last waited for, while only a person could end that.
+    private var awaited: [String] = []
+
+    /// - Parameter isUnderWay: whether the first view may be of an execution that began long ago.
+    package init(isUnderWay: Bool) { self.isUnderWay = isUnderWay }
+
+    /// Takes the newest view and what hooks have printed since the last one; returns the new lines.
+    package mutating func take(_ view: ExecutionView, _ output: [OutputLine]) -> [StyledText] {
+        var lines: [StyledText] = []
+        var output = output
+        if !isBegun {
+            isBegun = true
+            if isUnderWay { output = output.filter(view.isCurrent) }
+            let why = "\(view.scenario) (\(view.occasion)), \(view.source) → \(view.target), epoch \(view.epoch)"
+            lines.append(StyledText("\(view.id)", .strong) + StyledText(" · \(why)", .faint))
+        }
+        // A step prints after it has begun, and before it ends.
+        let printing = Set(output.map(\.step))
+        let news = view.steps.map { step in
+            (isFirst: step.state == .running && printing.contains(step.id), lines: take(step))
+        }
+        lines += news.filter(\.isFirst).flatMap(\.lines) + output.map(Self.line)
+        lines += news.filter { !$0.isFirst }.flatMap(\.lines)
+        let awaited = view.state == .waitingForPerson ? view.waitingFor : []
+        if awaited != self.awaited {
+            lines += awaited.map { StyledText("waiting for ", .warning) + StyledText($0) }
+            if !awaited.isEmpty {
+                lines.append(StyledText("Ctrl-C only stops watching; \(view.id) goes on waiting", .faint))
+            }
+        }
+        self.awaited = awaited
+        return lines
+    }
+
+    private mutating func take(_ step: StepView) -> [StyledText] {
+        let before = known[step.id.rawValue]
+        let now = Known(
+            state: step.state,
+            attempt: step.attempt,
+            compensation: step.compensation,
+            question: step.question?.rawValue
+        )
+        known[step.id.rawValue] = now
+        var lines: [StyledText] = []
+        let isNews = before.map { ($0.state, $0.attempt, $0.question) != (now.state, now.attempt, now.question) }
+        if isNews ?? (now.state != .waiting) {
+            let details = step.details.isEmpty ? StyledText() : StyledText(": ") + step.details
+            lines.append(step.state.mark + StyledText(" \(step.id) ") + step.state.text + details)
+        }
+        if let undoing = step.undoing, before?.compensation != now.compensation {
+            lines.append(StyledText("↩ \(step.id) ") + undoing)
+        }
+        return lines
+    }
+
+    /// A line that a hook printed.
+    package static func line(_ line: OutputLine) -> StyledText {
+        StyledText("  \(line.step) │ ", .faint) + StyledText(line.text)
+    }
+}
+
+extension ExecutionView {
+    /// Why it runs, in a few words.
+    package var occasion: String {
+        let drill = drill.map { "drill \($0)" }
+        guard isPreparation == true else { return drill ?? kind.rawValue }
+        return "preparation" + (drill.map { " of \($0)" } ?? "")
+    }
+
+    /// Whether it ended with everything done, or with what the plan allows to fail.
+    package var isGood: Bool {
+        switch outcome {
+        case .succeeded, .succeededWithFailures: true
+        case .failed, .compensated, .aborted, nil: false
+        }
+    }
+
+    /// Whether a hook printed the line in the last try of a step that is not done yet. `holdfast executions show` has all lines.
+    fileprivate func isCurrent(_ line: OutputLine) -> Bool {
+        steps.contains { $0.id == line.step && $0.attempt == line.attempt && !$0.state.isGood }
+    }
+}

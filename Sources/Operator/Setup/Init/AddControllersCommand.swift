@@ -1,0 +1,343 @@
+import ArgumentParser
+import Client
+import Domain
+import Foundation
+import OperatorAPI
+
+/// `holdfast add-controllers`.
+struct AddControllersCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add-controllers",
+        abstract: "Makes three controllers of a single one, while customers are served.",
+        discussion: """
+            It works by ssh as root, without a password, on the hosts of all controllers and agents. Install the package \
+            holdfast-controller on the two new hosts first. It sets up etcd, moves the store there, restarts the controller \
+            and then the agents one after another, and gives the new controllers their votes.
+
+            If it stops, repair what it names and run it again.
+            """
+    )
+
+    @Argument(help: ArgumentHelp("The two new hosts, each in another region.", valueName: "region=host"))
+    var hosts: [String]
+    @Option(help: ArgumentHelp("The directory that holdfast init has made.", valueName: "directory")) var dir = "."
+    @OptionGroup var reason: ReasonOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let places = try hosts.map { text throws(CommandFailure) in try RegionHosts(text) }
+        guard places.count == 2, places.allSatisfy({ $0.hosts.count == 1 }) else {
+            throw CommandFailure(.usage, "name two hosts, such as us-east-1=10.1.0.6 us-west-2=10.2.0.6")
+        }
+        let growth = try await ClusterExpansion(to: places, in: ClusterDirectory(path: dir), connection, environment)
+        let isText = output.output == .text
+        try await growth.run(reason: reason.reason) { if isText { environment.print(StyledText($0)) } }
+        let message =
+            "there are three controllers now. The bundles have changed: replace your copies of them. Other operators write this into their config.yaml:\n\(growth.seats.line)"
+        try output.confirm(OperatorAnswer(.done, message), in: environment)
+    }
+}
+
+/// The way from one controller to three. No lease ends on it, and each step can be repeated.
+private struct ClusterExpansion {
+    let seats: ControllerSeats
+    private let agents: [(id: AgentID, host: String)]
+    private let directory: ClusterDirectory
+    private let cluster: Cluster
+    private let operatorFile: String?
+    private let environment: CommandEnvironment
+
+    private var old: ControllerSeat { seats.all[0] }
+    private var new: [ControllerSeat] { Array(seats.all.dropFirst()) }
+
+    /// Refuses what it can see would fail.
+    init(
+        to places: [RegionHosts],
+        in directory: ClusterDirectory,
+        _ connection: ConnectionOptions,
+        _ environment: CommandEnvironment
+    ) async throws(CommandFailure) {
+        (self.directory, self.environment) = (directory, environment)
+        cluster = try connection.cluster(in: environment)
+        operatorFile = connection.file(in: environment)
+        let settings = try ConnectionSettings(connection, in: environment)
+        guard directory.isTrusted(by: settings) else {
+            throw CommandFailure(
+                .usage,
+                "\(directory.path) is not the directory of this cluster: name that of holdfast init with --dir"
+            )
+        }
+        let members = try await cluster.ask(.controllers).controllers.filter { $0.role == .member }
+        let status = try await cluster.ask(.status)
+        guard members.count == 1,
+            let region = status.controllers.first(where: { $0.id == members[0].id })?.place?.region
+        else {
+            throw CommandFailure(.refused, "there are several controllers already: see holdfast controllers --help")
+        }
+        guard let address = HostAndPort(settings.controllers[0]),
+            address.port ?? ControllerSeats.port == ControllerSeats.port
+        else {
+            throw Self.byHand("the controller does not listen on port \(ControllerSeats.port)")
+        }
+        guard Set(places.map(\.region) + [region]).count == 3 else {
+            throw CommandFailure(
+                .usage,
+                "name two regions other than \(region): one region must not take two controllers with it"
+            )
+        }
+        let ids = ["c1", "c2", "c3"].map { ControllerID($0) }.filter { $0 != members[0].id }
+        seats = ControllerSeats(
+            all: [ControllerSeat(id: members[0].id, region: region, host: try HostAddress(address.host))]
+                + zip(ids, places).map { ControllerSeat(id: $0, region: $1.region, host: $1.first) }
+        )
+        let known = try await cluster.ask(.agents).filter { $0.isConnected || !$0.isDrained }
+        if let away = known.first(where: { !$0.isConnected }) {
+            let advice = "start it, or: holdfast agents drain \(away.agent) --reason WHY"
+            throw CommandFailure(
+                .refused,
+                "\(away.agent) is not connected, and would not know the new controllers: \(advice)"
+            )
+        }
+        // `holdfast init` names agents after their hosts.
+        agents = known.map {
+            ($0.agent, InternetAddress($0.agent.rawValue.replacing("-", with: ":"))?.description ?? $0.agent.rawValue)
+        }
+    }
+
+    private static func byHand(_ reason: String) -> CommandFailure {
+        CommandFailure(
+            .refused,
+            "\(reason): go from one controller to three by hand, as controllers.md in the guide says"
+        )
+    }
+
+    func run(reason: String, say: (String) -> Void) async throws(CommandFailure) {
+        say("looking at the hosts")
+        let own = try await ownSettings()
+        let files = try await sharedFiles()
+        try await tryHosts()
+        say("starting etcd")
+        let bundles = try await startEtcd()
+        say("moving the store of \(old.id) into etcd")
+        try await moveStore(own)
+        for (seat, var bundle) in zip(seats.all, bundles) {
+            let settings =
+                "region: \(seat.region)\n" + own.filter { !$0.isAbout(Self.ownKeys) }.map { "\($0)\n" }.joined()
+            bundle.parts[0].commands +=
+                ["base64 -d <<'end of files' | tar -xz --skip-old-files -C \"$folder\"\n\(files)\nend of files"]
+                + (try directory.commands(
+                    starting: seat,
+                    by: settings + seats.etcdSettings(of: seat, initial: []),
+                    environment.now
+                ))
+            try directory.save(controllerBundle: bundle)
+            guard seat != old else { continue }
+            say("starting \(seat.id) on \(seat.host)")
+            try await run(bundle.text, on: seat.host.description)
+        }
+        try await wait(for: "the new controllers: journalctl -u holdfast-controller on their hosts says why") {
+            () async throws(CommandFailure) in
+            let there = try await cluster.ask(.controllers).controllers.filter(\.isThere).map(\.id)
+            return new.allSatisfy { there.contains($0.id) }
+        }
+        try directory.write(seats, alsoIn: operatorFile)
+        for agent in agents {
+            say("restarting the agent on \(agent.host)")
+            try await restart(agent.id, on: agent.host)
+        }
+        say("giving \(new[0].id) and \(new[1].id) their votes")
+        _ = try await cluster.send(.changeControllers(.add(new.map(\.id)), reason: reason))
+        try await wait(for: "the old leases to end: holdfast controllers shows how far that is", .seconds(600)) {
+            () async throws(CommandFailure) in
+            try await cluster.ask(.controllers).controllers.count { $0.role == .member } == 3
+        }
+    }
+
+    // MARK: Before anything is changed
+
+    /// The keys of controller.yaml that other controllers do not share.
+    private static let ownKeys = ["region", "id", "listen", "status_listen"]
+    private static let added = "# Added by holdfast add-controllers"
+
+    /// The lines of the first controller's file, as they were before this command.
+    private func ownSettings() async throws(CommandFailure) -> [String] {
+        var lines = Array(try await read("cat /etc/holdfast/controller.yaml; echo").prefix { $0 != Self.added })
+        while lines.last == "" { lines.removeLast() }
+        if let line = lines.first(where: { $0.isAbout(["etcd", "tls", "data_dir"]) || $0.hasPrefix("{") }) {
+            throw Self.byHand("controller.yaml on \(old.host) has the line \"\(line)\"")
+        }
+        let hasBackups = lines.contains { $0.isAbout(["backup_dir"]) }
+        return lines.filter { !$0.isAbout(["advertise"]) }
+            + (hasBackups ? [] : [String(ControllerSeats.backups.dropLast())])
+    }
+
+    /// What plans name in /etc/holdfast and the controller can read, such as the DNS key; as text.
+    private func sharedFiles() async throws(CommandFailure) -> String {
+        let others = ["agent.*", "controller.*", "ca.*", "etcd*", "host", PostgresSetUp.markName].map {
+            "! -name '\($0)'"
+        }
+        let script = """
+            cd /etc/holdfast
+            work=$(mktemp -d)
+            runuser -u holdfast -- find . ! -type d -readable \(others.joined(separator: " ")) -print0 >"$work/names"
+            tar -czf "$work/files" --null --files-from "$work/names"
+            base64 "$work/files"
+            rm -r "$work"
+            """
+        let text = try await read(script).joined(separator: "\n")
+        guard text.utf8.count < HostAnswer.longestScript / 2 else {
+            throw Self.byHand("/etc/holdfast on \(old.host) has too much to be copied")
+        }
+        return text
+    }
+
+    private func tryHosts() async throws(CommandFailure) {
+        for seat in seats.all {
+            let script = """
+                systemctl cat holdfast-etcd >/dev/null 2>&1 || { echo 'install the package holdfast-controller of this version there'; exit 1; }
+                """
+            try await run(script, on: seat.host.description)
+        }
+        for agent in agents {
+            let script = #"""
+                grep -q '^controllers: *\[.*\]' /etc/holdfast/agent.yaml ||
+                    { echo 'write controllers: [...] on one line of /etc/holdfast/agent.yaml'; exit 1; }
+                \#(Self.checking("holdfast-agent", "/etc/holdfast/agent.yaml"))
+                """#
+            try await run(script, on: agent.host)
+        }
+    }
+
+    // MARK: The steps
+
+    /// - Returns: the bundles of the three hosts, so far without their controllers.
+    private func startEtcd() async throws(CommandFailure) -> [HostBundle] {
+        var bundles: [HostBundle] = []
+        for seat in seats.all {
+            var bundle = try directory.bundle(for: seat.host, environment.now)
+            bundle.parts = [try directory.etcdMember(of: seat, among: seats, environment.now)]
+            try await run(bundle.text, on: seat.host.description)
+            bundles.append(bundle)
+        }
+        try await wait(for: "etcd: the three hosts have to reach each other on the ports 7424 and 7425") {
+            await environment.onHost(old.host.description, seats.etcdHealth).hasSucceeded
+        }
+        return bundles
+    }
+
+    /// The controller leaves its last, long grants when it stops, and moves its store when it starts.
+    private func moveStore(_ own: [String]) async throws(CommandFailure) {
+        let settings = (own + [Self.added, seats.etcdSettings(of: old, initial: [old.id])]).joined(separator: "\n")
+        let script = """
+            set -e
+            cd /etc/holdfast
+            cp -p controller.yaml controller.yaml.new
+            cat >controller.yaml.new <<'end of controller.yaml'
+            \(settings)end of controller.yaml
+            \(Self.checking("holdfast-controller", "controller.yaml.new"))
+            grep -qxF '\(Self.added)' controller.yaml || cp -p controller.yaml controller.yaml.single
+            mv controller.yaml.new controller.yaml
+            systemctl restart holdfast-controller || {
+                echo 'the controller does not start, and fences close in minutes: journalctl -u holdfast-controller says why.'
+                echo 'Once its log has said "the store has moved into etcd", it needs etcd. Until then it can go on alone by controller.yaml.single'
+                exit 1
+            }
+            """
+        try await run(script, on: old.host.description)
+    }
+
+    private func restart(_ agent: AgentID, on host: String) async throws(CommandFailure) {
+        let script = #"""
+            set -e
+            cd /etc/holdfast
+            cp -p agent.yaml agent.yaml.new
+            sed 's/^controllers: *\[.*\]/\#(seats.line)/' agent.yaml >agent.yaml.new
+            \#(Self.checking("holdfast-agent", "agent.yaml.new"))
+            mv agent.yaml.new agent.yaml
+            systemctl restart holdfast-agent
+            """#
+        try await run(script, on: host)
+        try await wait(for: "\(agent) to get grants of all controllers: journalctl -u holdfast-agent there says why") {
+            () async throws(CommandFailure) in
+            guard let view = try await cluster.ask(.agents).first(where: { $0.agent == agent }) else { return false }
+            return view.isConnected && view.leases.allSatisfy { $0.remaining == nil || $0.held.count == 3 }
+        }
+    }
+
+    // MARK: Hosts and time
+
+    /// A command that ends the script with the program's errors, if it finds any in that file.
+    private static func checking(_ program: String, _ file: String) -> String {
+        #"said=$(\#(program) --config \#(file) --check 2>&1) || { echo "$said" | grep -v '^ok\|^warning'; exit 1; }"#
+    }
+
+    @discardableResult
+    private func run(_ script: String, on host: String) async throws(CommandFailure) -> [String] {
+        let answer = await environment.onHost(host, script)
+        guard answer.hasSucceeded else {
+            let said = answer.lines.suffix(5).joined(separator: "\n")
+            throw CommandFailure(.failed, "on \(host): \(said)\nwhen that is repaired, run this command again")
+        }
+        return answer.lines
+    }
+
+    /// What a command prints on the first controller's host, without the greetings of ssh.
+    private func read(_ command: String) async throws(CommandFailure) -> [String] {
+        let lines = try await run("set -e\necho '<<<'\n\(command)\necho '>>>'", on: old.host.description)
+        return Array(lines.drop { $0 != "<<<" }.dropFirst().prefix { $0 != ">>>" })
+    }
+
+    private func wait(
+        for what: String,
+        _ longest: Duration = Patience.longest,
+        until isSo: () async throws(CommandFailure) -> Bool
+    ) async throws(CommandFailure) {
+        let end = environment.time.now.instant + longest
+        // A controller that has just been restarted does not answer at once.
+        while (try? await isSo()) != true {
+            guard environment.time.now.instant < end else {
+                throw CommandFailure(.failed, "waited in vain for \(what)")
+            }
+            try await environment.wait(.milliseconds(500))
+        }
+    }
+}
+
+extension String {
+    /// Whether this line of a YAML file has one of these keys at its top.
+    fileprivate func isAbout(_ keys: [String]) -> Bool { keys.contains { hasPrefix("\($0):") } }
+}
+
+// After `holdfast add-controllers`, so that a host that is set up again knows all of them.
+extension ClusterDirectory {
+    func save(controllerBundle bundle: HostBundle) throws(CommandFailure) {
+        if !TextFile.exists("\(path)/hosts") { try makeFolder("hosts") }
+        let file = bundleFile(bundle.host)
+        guard TextFile.exists(file) else { return try write(bundle.text, to: file, .ownerOnly) }
+        var stored = try StoredBundle(file)
+        stored.replaceController(by: bundle)
+        stored.replace("ca.crl", with: try read(pki.listFile))
+        try stored.save()
+    }
+
+    /// Writes these controllers wherever the directory names some, and into one more file of an operator.
+    func write(_ seats: ControllerSeats, alsoIn own: String?) throws(CommandFailure) {
+        let listed = ["agents", "hosts"].flatMap { folder in
+            ((try? FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")) ?? []).map {
+                "\(path)/\(folder)/\($0)"
+            }
+        }
+        for file in (listed + [operatorFile] + (own.map { [$0] } ?? [])).filter(TextFile.exists) {
+            let text = try TextFile.read(file).replacing(/(?m)^controllers: *\[.*\]/, with: seats.line)
+            try TextFile.replace(file, with: text, .ownerOnly)
+        }
+        guard var setUp = try setUp() else { return }
+        for seat in seats.all {
+            let place = setUp.hosts.firstIndex { $0.address == seat.host.description } ?? setUp.hosts.count
+            if place == setUp.hosts.count { setUp.hosts.append(SetUp.Host(address: seat.host.description)) }
+            setUp.hosts[place].controller = seat.id
+        }
+        try save(setUp)
+    }
+}

@@ -1,0 +1,55 @@
+import ArgumentParser
+import Client
+import Domain
+
+/// `holdfast add-host`: needs no controller.
+struct AddHostCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add-host",
+        abstract: "Makes the bundles of more hosts, in the directory of holdfast init.",
+        discussion: """
+            What is there stays as it is. The hosts get the file agents/REGION.yaml of the directory as their agent.yaml.
+
+            To set up a host again that was lost, run its bundle. If its certificates have expired, use --renew first.
+            """
+    )
+
+    @Argument(help: ArgumentHelp("The region and its new hosts.", valueName: "region=host,host")) var hosts: String
+    @Option(help: ArgumentHelp("The directory that holdfast init has made.", valueName: "directory")) var dir = "."
+    @Flag(help: "Put new certificates into the bundles of hosts that are there already.") var renew = false
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let (region, directory) = (try RegionHosts(hosts), ClusterDirectory(path: dir))
+        var report = AddHostReport(hosts: region.hosts.map { HostView($0.description, in: directory) })
+        if renew {
+            for host in region.hosts { try directory.renew(host, now: environment.now) }
+        } else {
+            try directory.add(region, now: environment.now)
+            report.server = try directory.server(of: region.region)
+        }
+        try output.show(report, in: environment, as: report.lines)
+    }
+}
+
+/// What `--output json` prints of new hosts.
+private struct AddHostReport: Encodable {
+    var outcome = "done"
+    var hosts: [HostView]
+
+    /// The host of the PostgreSQL server that their agents look at.
+    var server: String?
+
+    var lines: [StyledText] {
+        let admission = server.map {
+            "first admit them on \($0), like the region's other agents: in pg_hba.conf, and as standbys in /etc/holdfast/agent.yaml"
+        }
+        return (admission.map { [StyledText($0)] } ?? [])
+            + hosts.flatMap { host in
+                [
+                    StyledText("install the package holdfast-agent on \(host.host), then:"),
+                    StyledText("  ssh root@\(host.host) sh < \(ShellText.word(host.bundle))", .strong),
+                ]
+            }
+    }
+}

@@ -1,0 +1,22 @@
+import Client
+import Runbook
+
+/// The webhook of `holdfast init --alerts`. Everyone with the role `look` reads plans, so a URL with a key goes into a file of
+/// the controllers instead.
+struct AlertWebhook {
+    let url: String
+
+    /// What the plan has in the channel's `with:`.
+    var parameter: String {
+        get throws(CommandFailure) {
+            isSecret ? "url_file: /etc/holdfast/\(Self.file)" : "url: \(try JSONText.line(of: url))"
+        }
+    }
+
+    /// The commands for the bundle of each controller.
+    var commands: [String] { isSecret ? [HostBundle.put(Self.file, url, owner: "holdfast")] : [] }
+
+    private var isSecret: Bool { SecretURL.containsKey(url) }
+
+    private static let file = "alerts.url"
+}

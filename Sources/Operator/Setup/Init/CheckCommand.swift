@@ -1,0 +1,185 @@
+import ArgumentParser
+import Client
+import Domain
+import Foundation
+import OperatorAPI
+import PlanFile
+import Runbook
+
+/// `holdfast check`.
+struct CheckCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "check",
+        abstract: "Says how far the set-up of holdfast init is, and which command comes next.",
+        discussion: """
+            It asks the controllers, and by ssh the hosts that these do not know yet. It changes nothing. It ends with exit \
+            code 1 until the application is guarded and a failover would succeed.
+            """
+    )
+
+    @Option(
+        help: ArgumentHelp(
+            "The directory that holdfast init has made; by default this one, or the only one in it.",
+            valueName: "directory"
+        )
+    )
+    var dir: String?
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let directory = ClusterDirectory(path: dir ?? Self.onlyDirectory())
+        guard let setUp = try directory.setUp() else {
+            let advice = "name the directory of holdfast init with --dir. Of an older cluster, ask holdfast ready"
+            throw CommandFailure(.usage, "there is no \(directory.setUpFile): \(advice)")
+        }
+        let survey = try await Survey(of: setUp, in: directory, environment)
+        let report = CheckReport(survey, setUp.steps(in: directory, survey.progress, environment))
+        try output.show(report, in: environment, as: report.lines(setUp.application))
+        guard !report.isGuarded else { return }
+        var failure = CommandFailure(.failed, "\(setUp.application) is not guarded yet")
+        failure.isShown = true
+        throw failure
+    }
+
+    private static func onlyDirectory() -> String {
+        let folders = ["."] + ((try? FileManager.default.contentsOfDirectory(atPath: ".")) ?? [])
+        let found = folders.filter { TextFile.exists("\($0)/\(SetUp.fileName)") }
+        return found.count == 1 ? found[0] : "."
+    }
+}
+
+/// What the cluster, its hosts and this machine say.
+private struct Survey {
+    private(set) var progress = SetUpProgress()
+    /// What is wrong with the things that were done.
+    private(set) var obstacles: [ReadinessView.Obstacle] = []
+    private(set) var notes: [String] = []
+
+    init(of setUp: SetUp, in directory: ClusterDirectory, _ environment: CommandEnvironment)
+        async throws(CommandFailure)
+    {
+        let cluster = try ConnectionOptions.only(config: directory.operatorFile).cluster(in: environment)
+        // No controller has to answer yet.
+        let controllers = try? await cluster.ask(.controllers).controllers.filter(\.isThere).map(\.id)
+        let agents = controllers == nil ? [] : try await cluster.ask(.agents).filter(\.isConnected).map(\.agent)
+        let silent = setUp.hosts.filter { host in
+            !(host.agent.map(agents.contains) ?? true)
+                || !(host.controller.map { controllers?.contains($0) == true } ?? true)
+        }
+        for host in setUp.hosts where !silent.contains(host) { note(Set(Sign.allCases), on: host, setUp) }
+        for (host, answer) in await Self.ask(silent, environment) { note(answer, from: host, setUp, controllers ?? []) }
+        let ready =
+            controllers == nil ? nil : try await cluster.ask(.ready).first { $0.application == setUp.application }
+        if let ready { note(ready) }
+        progress.isPlanValid = ready != nil || Self.isValid("\(directory.path)/\(setUp.application).yaml")
+        let own = try? ConnectionSettings(.only(config: nil), in: environment)
+        progress.isOperatorSetUp = own.map(directory.isTrusted) ?? false
+        if setUp.hosts.count(where: { $0.controller != nil }) == 1 { notes.append(SetUp.singleController) }
+    }
+
+    /// The files that show how far a host is.
+    private enum Sign: CaseIterable {
+        case agentPackage, controllerPackage, agent, controller, postgres
+
+        var file: String {
+            switch self {
+            case .agentPackage: "/usr/bin/holdfast-agent"
+            case .controllerPackage: "/usr/bin/holdfast-controller"
+            case .agent: "/etc/systemd/system/multi-user.target.wants/holdfast-agent.service"
+            case .controller: "/etc/systemd/system/multi-user.target.wants/holdfast-controller.service"
+            case .postgres: PostgresSetUp.mark
+            }
+        }
+    }
+
+    private static func ask(
+        _ hosts: [SetUp.Host],
+        _ environment: CommandEnvironment
+    ) async -> [(SetUp.Host, HostAnswer)] {
+        let script = "ls -d \(Sign.allCases.map(\.file).joined(separator: " ")) 2>/dev/null || true"
+        return await withTaskGroup(of: (Int, HostAnswer).self) { group in
+            for (index, host) in hosts.enumerated() {
+                group.addTask { (index, await environment.onHost(host.address, script)) }
+            }
+            var answers: [(Int, HostAnswer)] = []
+            for await answer in group { answers.append(answer) }
+            return answers.sorted { $0.0 < $1.0 }.map { (hosts[$0.0], $0.1) }
+        }
+    }
+
+    private mutating func note(_ answer: HostAnswer, from host: SetUp.Host, _ setUp: SetUp, _ online: [ControllerID]) {
+        guard answer.hasSucceeded else {
+            return notes.append("ssh root@\(host.address) fails, so its steps count as not done: \(answer.lastLine)")
+        }
+        note(Set(Sign.allCases.filter { answer.lines.contains($0.file) }), on: host, setUp)
+        guard progress.setUp.contains(host.address) else { return }
+        let program = host.controller.map(online.contains) == false ? "holdfast-controller" : "holdfast-agent"
+        let remedy = "ssh root@\(host.address) '\(program) --check; systemctl status \(program)'"
+        let obstacle = ReadinessView.Obstacle(
+            "\(program) on \(host.address) is not connected",
+            remedy: .inspect(remedy)
+        )
+        // Without controllers no agent is.
+        obstacles.insert(obstacle, at: program == "holdfast-controller" ? 0 : obstacles.count)
+    }
+
+    private mutating func note(_ signs: Set<Sign>, on host: SetUp.Host, _ setUp: SetUp) {
+        if signs.contains(.agentPackage) { progress.withAgentPackage.insert(host.address) }
+        if signs.contains(.controllerPackage) { progress.withControllerPackage.insert(host.address) }
+        if host.address == setUp.primary, signs.contains(.postgres) { progress.isPrimaryPrepared = true }
+        if host.agent == nil || signs.contains(.agent), host.controller == nil || signs.contains(.controller) {
+            progress.setUp.insert(host.address)
+        }
+    }
+
+    private mutating func note(_ ready: ReadinessView) {
+        progress.isPlanApplied = true
+        let (adoptions, others) = (ready.obstacles.filter(\.isAdoption), ready.obstacles.filter { !$0.isAdoption })
+        progress.isDNSAdopted = adoptions.isEmpty
+        obstacles += adoptions + others + (ready.doubt.map { [.init($0, remedy: .inspect("holdfast ready"))] } ?? [])
+        notes += ready.notes ?? []
+    }
+
+    private static func isValid(_ file: String) -> Bool {
+        guard let text = try? TextFile.read(file), let plan = PlanFile.read(text: text, fileName: file).plan else {
+            return false
+        }
+        return !Lint.findings(in: plan).contains { $0.severity == .error }
+    }
+}
+
+extension ReadinessView.Obstacle {
+    fileprivate var isAdoption: Bool { unadopted != nil }
+}
+
+/// What `--output json` prints of a set-up.
+private struct CheckReport: Encodable {
+    let isGuarded: Bool
+    let steps: [SetUpStep]
+    /// What stands in the way although its step is done.
+    let obstacles: [ReadinessView.Obstacle]
+    let notes: [String]
+    /// The command to type now.
+    let next: String?
+
+    init(_ survey: Survey, _ steps: [SetUpStep]) {
+        let open = steps.first { !$0.isDone }
+        // What the plan needs comes later; but no port is closed to customers while a host that should be there is missing.
+        let isWaiting = survey.progress.isPlanApplied || open?.closesPorts != true
+        self.steps = steps
+        obstacles = open != nil && isWaiting ? [] : survey.obstacles
+        notes = survey.notes
+        next = obstacles.lazy.compactMap(\.remedy).first ?? open?.command
+        isGuarded = open == nil && obstacles.isEmpty
+    }
+
+    func lines(_ application: ApplicationID) -> [StyledText] {
+        let done = steps.map { StyledText($0.isDone ? "✓ " : "  ", .good) + StyledText($0.title) }
+        let wrong = obstacles.map { StyledText("✗ ", .bad) + StyledText($0.reason) }
+        let end =
+            isGuarded
+            ? [StyledText("\(application) is guarded, and a failover would succeed now", .good)]
+            : next.map { [StyledText("next:"), StyledText($0, .strong)] } ?? []
+        return done + wrong + notes.flatMap { StyledText.lines(of: "· \($0)") } + [""] + end
+    }
+}

@@ -1,0 +1,158 @@
+import Client
+import Cryptography
+import Domain
+
+// What goes into the bundle of each host.
+extension ClusterDirectory {
+    /// - Returns: the hosts, in the order in which to set them up: controllers first, those that serve customers last.
+    func makeHosts(_ outline: ClusterOutline, _ now: Timestamp) throws(CommandFailure) -> [SetUp.Host] {
+        var bundles = try outline.controllers.all.map { seat throws(CommandFailure) in
+            try controllerBundle(of: seat, outline, now)
+        }
+        for region in outline.regions.reversed() {
+            let postgres = region == outline.witness ? nil : outline.postgres
+            try write(try Self.agentConfiguration(outline, of: region), to: agentFile(region.region), .everyone)
+            if let postgres {
+                try write(postgres.login(to: region.first.description), to: loginFile(region.region), .ownerOnly)
+            }
+            for host in region.hosts {
+                let place = bundles.firstIndex { $0.host == host } ?? bundles.count
+                if place == bundles.count { bundles.append(try bundle(for: host, now)) }
+                let isFirst = region != outline.witness && host == region.first
+                bundles[place].parts.append(
+                    try isFirst ? firstAgent(of: region, outline, now) : agent(on: host, of: region.region, now)
+                )
+            }
+        }
+        for bundle in bundles { try write(bundle.text, to: bundleFile(bundle.host), .ownerOnly) }
+        let serving = outline.postgres == nil ? outline.active.hosts : [outline.active.first]
+        let hosts = bundles.map { bundle in
+            SetUp.Host(
+                address: bundle.host.description,
+                agent: bundle.parts.contains { $0.program == .agent } ? bundle.host.agent : nil,
+                controller: outline.controllers.all.first { $0.host == bundle.host }?.id,
+                isServing: serving.contains(bundle.host)
+            )
+        }
+        return hosts.filter { !$0.isServing } + hosts.filter(\.isServing)
+    }
+
+    private func controllerBundle(
+        of seat: ControllerSeat,
+        _ outline: ClusterOutline,
+        _ now: Timestamp
+    ) throws(CommandFailure) -> HostBundle {
+        let seats = outline.controllers
+        var bundle = try bundle(for: seat.host, now)
+        bundle.parts = [
+            try seats.isSingle ? .init(program: .controller, commands: []) : etcdMember(of: seat, among: seats, now)
+        ]
+        bundle.parts[0].commands += outline.dns.map { [HostBundle.put("dns.key", $0.key, owner: "holdfast")] } ?? []
+        bundle.parts[0].commands += outline.alerts.map { AlertWebhook(url: $0).commands } ?? []
+        bundle.parts[0].commands += try commands(starting: seat, by: seats.configuration(of: seat), now)
+        return bundle
+    }
+
+    /// With a new certificate.
+    func commands(starting seat: ControllerSeat, by configuration: String, _ now: Timestamp) throws(CommandFailure)
+        -> [String]
+    {
+        // Agents may know a controller that is there already by other names too.
+        let last = try pki.index().certificates.last { $0.kind == .controller && $0.name == seat.id.rawValue }
+        var names = try last.map(pki.names) ?? seat.names
+        names.dnsNames = Set(names.dnsNames + seat.names.dnsNames).sorted()
+        names.addresses = Set(names.addresses + seat.names.addresses).sorted()
+        let issued = try issue(.controller(seat.id), names: names, now)
+        return [
+            HostBundle.put("controller.crt", issued.certificate),
+            HostBundle.put("controller.key", issued.key, owner: "holdfast"),
+            HostBundle.put("controller.yaml", configuration), "start holdfast-controller",
+        ]
+    }
+
+    /// Its certificate lasts as long as the authority, so that it needs no renewal.
+    func etcdMember(of seat: ControllerSeat, among seats: ControllerSeats, _ now: Timestamp) throws(CommandFailure)
+        -> HostBundle.Part
+    {
+        let (own, cluster) = (etcdAuthority, try pki.index().cluster)
+        if !TextFile.exists(own.indexFile) {
+            try own.create(cluster: cluster, days: CertificateLife.authority, now: now)
+        }
+        let days = Int((try own.certificate().notAfter - now) / CertificateLife.day)
+        let issued = try issue(.controller(seat.id), names: seat.names, by: own, days: days, now)
+        let files = [
+            HostBundle.put("etcd-ca.crt", try read(own.certificateFile)),
+            EtcdRevocationList.put(try read(own.listFile)),
+            HostBundle.put("etcd.crt", issued.certificate), HostBundle.put("etcd.key", issued.key, owner: "holdfast"),
+        ]
+        return seats.member(of: seat, in: cluster, files: files)
+    }
+
+    /// One without parts.
+    func bundle(for host: HostAddress, _ now: Timestamp) throws(CommandFailure) -> HostBundle {
+        let files = [
+            HostBundle.put("ca.crt", try read(pki.certificateFile)), HostBundle.put("ca.crl", try read(pki.listFile)),
+        ]
+        return HostBundle(host: host, cluster: try pki.index().cluster, common: files, end: Self.end(now))
+    }
+
+    static func end(_ issue: Timestamp) -> Timestamp { issue + CertificateLife.day * CertificateLife.issued }
+
+    /// One with the files that the hosts of its region have in common.
+    func agent(on host: HostAddress, of region: RegionID, _ now: Timestamp) throws(CommandFailure)
+        -> HostBundle.Part
+    {
+        var commands = try files(ofAgent: host, in: region, try TextFile.read(agentFile(region)), now)
+        if TextFile.exists(loginFile(region)) {
+            commands.append(HostBundle.put(PostgresSetUp.loginFile, try TextFile.read(loginFile(region))))
+        }
+        return HostBundle.Part(program: .agent, commands: commands + [Self.startAgent])
+    }
+
+    /// The one next to the application and its database.
+    private func firstAgent(
+        of region: RegionHosts,
+        _ outline: ClusterOutline,
+        _ now: Timestamp
+    ) throws(CommandFailure) -> HostBundle.Part {
+        var part = HostBundle.Part(program: .agent, commands: [])
+        var configuration = try Self.agentConfiguration(outline, of: region)
+        if let postgres = outline.postgres {
+            part = postgres.part(in: region, of: outline)
+            configuration = outline.controllers.line + "\n" + (try postgres.serving(outline, on: region.first))
+        }
+        part.commands += try files(ofAgent: region.first, in: region.region, configuration + Self.hooks(outline), now)
+        part.commands += (outline.postgres == nil ? [] : ["try_agent"]) + [Self.startAgent]
+        return part
+    }
+
+    private static let startAgent = "start holdfast-agent holdfast-boot-fence"
+
+    private func files(
+        ofAgent host: HostAddress,
+        in region: RegionID,
+        _ configuration: String,
+        _ now: Timestamp
+    ) throws(CommandFailure) -> [String] {
+        let issued = try issue(.agent(region: region, id: host.agent), now)
+        return [("agent.yaml", configuration), ("agent.crt", issued.certificate), ("agent.key", issued.key)]
+            .map { HostBundle.put($0, $1) }
+    }
+}
+
+// What the files say: only what no program knows by itself.
+extension ClusterDirectory {
+    private static func agentConfiguration(_ outline: ClusterOutline, of region: RegionHosts) throws(CommandFailure)
+        -> String
+    {
+        let fences = "fences:\n  \(outline.application): {ports: \(try JSONText.line(of: outline.writePorts))}\n"
+        return outline.controllers.line + "\n"
+            + (region == outline.witness ? "" : fences + (outline.postgres?.looking ?? ""))
+    }
+
+    private static func hooks(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+        guard !outline.takeOver.isEmpty else { return "" }
+        let command = try JSONText.line(of: outline.takeOver)
+        return "hooks:\n  take-over: {command: \(command), timeout: 5m}\n"
+    }
+}

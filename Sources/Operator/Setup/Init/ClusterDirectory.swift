@@ -1,0 +1,185 @@
+import Client
+import Cryptography
+import Domain
+import Foundation
+
+/// The directory that `holdfast init` makes of a cluster, for the machine of the person who sets it up:
+///
+/// - `pki`, the authority; `pki/etcd`, one for etcd alone, which admits every certificate of its authority
+/// - `hosts/HOST`, a ``HostBundle`` for each host
+/// - `agents/REGION.yaml`, the agent.yaml of the region's hosts, for those that are added later; `REGION.dsn` is their login
+/// - `operator`, the files of ~/.config/holdfast
+/// - `APPLICATION.yaml`, the first plan
+/// - `set-up.json`, a ``SetUp``
+struct ClusterDirectory: Hashable, Sendable {
+    let path: String
+
+    var pki: PKIDirectory { PKIDirectory(path: "\(path)/pki") }
+
+    var etcdAuthority: PKIDirectory { PKIDirectory(path: "\(pki.path)/etcd") }
+
+    var operatorFolder: String { "\(path)/operator" }
+    var operatorFile: String { "\(operatorFolder)/config.yaml" }
+
+    func bundleFile(_ host: some CustomStringConvertible) -> String { "\(path)/hosts/\(host)" }
+
+    func agentFile(_ region: RegionID) -> String { "\(path)/agents/\(region).yaml" }
+    func loginFile(_ region: RegionID) -> String { "\(path)/agents/\(region).dsn" }
+
+    /// Whether these are the settings of an operator of this cluster.
+    func isTrusted(by settings: ConnectionSettings) -> Bool {
+        guard let authority = try? read(pki.certificateFile) else { return false }
+        return (try? read(settings.trustFile))?.contains(authority) == true
+    }
+
+    /// Makes everything, or nothing.
+    func create(_ outline: ClusterOutline, _ plan: FirstPlan, now: Timestamp) throws(CommandFailure) -> SetUp {
+        let contents = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
+        guard contents.isEmpty else {
+            let advice = "add a host with holdfast add-host, or name another directory with --dir"
+            throw CommandFailure(.refused, "\(path) is there already and stays as it is: \(advice)")
+        }
+        do throws(CommandFailure) {
+            try pki.create(cluster: outline.cluster, days: CertificateLife.authority, now: now)
+            for folder in ["hosts", "agents", "operator"] { try makeFolder(folder) }
+            try write(plan.text, to: "\(path)/\(plan.fileName)", .everyone)
+            try makeOperator(outline, now)
+            let setUp = SetUp(
+                application: outline.application,
+                writePorts: outline.writePorts,
+                hosts: try makeHosts(outline, now),
+                primary: outline.postgres.map { _ in outline.active.first.description },
+                hasDNS: outline.dns != nil
+            )
+            try save(setUp)
+            return setUp
+        } catch {
+            try? FileManager.default.removeItem(atPath: path)
+            throw error
+        }
+    }
+
+    private func makeOperator(_ outline: ClusterOutline, _ now: Timestamp) throws(CommandFailure) {
+        let issued = try issue(.operator(outline.operatorName), now)
+        try write(outline.controllers.line + "\n", to: operatorFile, .everyone)
+        try write(issued.certificate, to: "\(path)/operator/operator.crt", .everyone)
+        try write(issued.key, to: "\(path)/operator/operator.key", .ownerOnly)
+        try write(try read(pki.certificateFile), to: "\(path)/operator/ca.crt", .everyone)
+    }
+
+}
+
+extension ClusterDirectory {
+    /// Makes the bundles of more hosts, and changes nothing that is there.
+    func add(_ hosts: RegionHosts, now: Timestamp) throws(CommandFailure) {
+        let (region, file) = (hosts.region, agentFile(hosts.region))
+        guard TextFile.exists(file) else {
+            guard TextFile.exists("\(path)/agents") else {
+                let advice = "name the directory that holdfast init has made with --dir"
+                throw CommandFailure(.usage, "\(path) is not the directory of a cluster: \(advice)")
+            }
+            let others = (try? FileManager.default.contentsOfDirectory(atPath: "\(path)/agents")) ?? []
+            let advice =
+                region.rawValue.suggestion(
+                    among: others.filter { $0.hasSuffix(".yaml") }.map { $0.replacing(".yaml", with: "") }
+                )
+                ?? "write it like those beside it, and add the region to your plans"
+            throw CommandFailure(.failed, "there is no \(file), which the hosts of a region have in common: \(advice)")
+        }
+        for host in hosts.hosts { try requireNew(host) }
+        for host in hosts.hosts {
+            var bundle = try bundle(for: host, now)
+            bundle.parts = [try agent(on: host, of: region, now)]
+            try write(bundle.text, to: bundleFile(host), .ownerOnly)
+        }
+    }
+
+    /// The host of the PostgreSQL server that the agents of a region log in to.
+    func server(of region: RegionID) throws(CommandFailure) -> String? {
+        guard TextFile.exists(loginFile(region)) else { return nil }
+        return try TextFile.read(loginFile(region)).firstMatch(of: /host=(\S+)/).map { String($0.1) }
+    }
+
+    /// Puts new certificates and the present revocation list into the bundle of a host.
+    func renew(_ host: HostAddress, now: Timestamp) throws(CommandFailure) {
+        let file = bundleFile(host)
+        guard TextFile.exists(file) else {
+            throw CommandFailure(.failed, "there is no \(file) to renew: leave out --renew, or correct --dir")
+        }
+        var bundle = try StoredBundle(file)
+        for program in ["agent", "controller"] {
+            guard let old = bundle.file("\(program).crt") else { continue }
+            let issued = try issue(try holder(of: old, in: file), now)
+            bundle.replace("\(program).crt", with: issued.certificate)
+            bundle.replace("\(program).key", with: issued.key)
+        }
+        bundle.replace("ca.crl", with: try read(pki.listFile))
+        if bundle.file(EtcdRevocationList.name) != nil {
+            EtcdRevocationList.renew(in: &bundle, with: try read(etcdAuthority.listFile))
+        }
+        bundle.expire(at: Self.end(now))
+        try bundle.save()
+    }
+
+    private func holder(of certificate: String, in file: String) throws(CommandFailure) -> PeerIdentity {
+        let serial = try CommandFailure.wrapping { () throws(CryptographyError) in
+            try Certificate(pem: certificate).serial
+        }
+        guard let entry = try pki.index().certificates.first(where: { $0.serial == serial.hex }) else {
+            throw CommandFailure(.failed, "\(file) has a certificate that \(pki.path) has not issued")
+        }
+        return entry.region.map { .agent(region: $0, id: AgentID(entry.name)) } ?? .controller(ControllerID(entry.name))
+    }
+
+    private func requireNew(_ host: HostAddress) throws(CommandFailure) {
+        let known = try pki.index().certificates.last { $0.kind == .agent && $0.name == host.agent.rawValue }
+        guard let known else { return }
+        let bundle = bundleFile(host)
+        let advice =
+            TextFile.exists(bundle)
+            ? "to set it up: ssh root@\(host) sh < \(ShellText.word(bundle))"
+            : "its bundle was deleted; for a new certificate: \(known.renewal(in: pki))"
+        throw CommandFailure(.refused, "\(host) was added before, and nothing is changed; \(advice)")
+    }
+}
+
+extension ClusterDirectory {
+    func issue(
+        _ identity: PeerIdentity,
+        names: AlternativeNames = AlternativeNames(),
+        by authority: PKIDirectory? = nil,
+        days: Int? = nil,
+        _ now: Timestamp
+    ) throws(CommandFailure) -> (certificate: String, key: String) {
+        let (pki, holder) = (authority ?? pki, CertificateHolder(identity: identity))
+        let order = CertificateSpec(
+            holder: holder,
+            dnsNames: names.dnsNames,
+            addresses: names.addresses,
+            days: days,
+            isRenewal: true
+        )
+        let file = "\(pki.path)/\(try pki.issue(order, now: now).file)"
+        return (try read("\(file).crt"), try read("\(file).key"))
+    }
+
+    func makeFolder(_ name: String) throws(CommandFailure) {
+        do {
+            try FileManager.default.createDirectory(
+                atPath: "\(path)/\(name)",
+                withIntermediateDirectories: false,
+                attributes: [.posixPermissions: 0o700]
+            )
+        } catch {
+            throw CommandFailure(.failed, "cannot create \(path)/\(name): \(error.systemReason)")
+        }
+    }
+
+    func read(_ file: String) throws(CommandFailure) -> String {
+        try CommandFailure.wrapping { () throws(CryptographyError) in try TextFile.readPEM(file) }
+    }
+
+    func write(_ text: String, to file: String, _ access: PEMFile.Access) throws(CommandFailure) {
+        try CommandFailure.wrapping { () throws(CryptographyError) in try PEMFile.create(file, text, access: access) }
+    }
+}

@@ -1,0 +1,138 @@
+import Client
+import Domain
+
+/// What `holdfast init` has to know of a cluster and the first application in it.
+struct ClusterOutline: Hashable, Sendable {
+    let cluster: String
+    let application: ApplicationID
+    let active: RegionHosts
+    let standby: RegionHosts
+    let witness: RegionHosts?
+    let controllers: ControllerSeats
+    /// The ports through which writes come. Fences close them.
+    let writePorts: [UInt16]
+    let postgres: PostgresSetUp?
+    let page: WebPage
+    let startup: Startup
+    /// The command that makes a region ready, with its arguments; may be empty.
+    let takeOver: [String]
+    let dns: DNSOutline?
+    /// The URL that gets the alerts.
+    let alerts: String?
+    /// Who sets the cluster up.
+    let operatorName: OperatorName
+
+    var regions: [RegionHosts] { [active, standby] + (witness.map { [$0] } ?? []) }
+
+    /// Without a witness, or with a single agent in a region, controllers move nothing by themselves.
+    var isAutomatic: Bool { witness != nil && regions.allSatisfy { $0.hosts.count > 1 } }
+}
+
+/// What the application needs to start and to serve its page.
+struct Startup: Hashable, Sendable {
+    /// It answers only where it is active: in the standby it is stopped, or keeps crashing.
+    let needsDatabase: Bool
+    /// How long a restart may take before it starts a failover; `nil` where it gets no time.
+    let time: Duration?
+
+    /// As long as the first plan waits for the hook, and for the page.
+    static let longest = Duration.seconds(300)
+}
+
+/// A region and its hosts, as people write them: `us-east-1=10.1.0.5,10.1.0.6`.
+struct RegionHosts: Hashable, Sendable {
+    let region: RegionID
+    /// At least one.
+    let hosts: [HostAddress]
+
+    /// Reads what a person wrote; `others` are regions that were named before.
+    init(_ text: String, besides others: [RegionHosts] = []) throws(CommandFailure) {
+        let parts = text.split(separator: "=", omittingEmptySubsequences: false)
+        let names = parts.last?.split { $0 == "," || $0.isWhitespace } ?? []
+        guard parts.count == 2, !names.isEmpty else {
+            throw CommandFailure(.usage, "write REGION=HOST,HOST, such as us-east-1=10.1.0.5,10.1.0.6")
+        }
+        region = RegionID(parts[0])
+        guard region.isWellFormed else { throw CommandFailure(.usage, "\"\(region)\" is not a region: \(Self.rule)") }
+        var hosts: [HostAddress] = []
+        for name in names {
+            let host = try HostAddress(name)
+            guard !(others.flatMap(\.hosts) + hosts).contains(host) else {
+                throw CommandFailure(.usage, "\(host) is named twice: each agent needs a host of its own")
+            }
+            hosts.append(host)
+        }
+        guard !others.contains(where: { [region] in $0.region == region }) else {
+            throw CommandFailure(.usage, "\(region) has another role already: name another region")
+        }
+        self.hosts = hosts
+    }
+
+    /// The host on which the application answers.
+    var first: HostAddress { hosts[0] }
+
+    static let rule = "a name is 1 to 63 letters, digits, '-', '_' or '.', beginning with a letter or digit"
+}
+
+/// How a host is reached by others, and by its people: a name or an address.
+struct HostAddress: Hashable, Sendable, CustomStringConvertible {
+    let description: String
+
+    init(_ text: some StringProtocol) throws(CommandFailure) {
+        guard let place = HostAndPort(text), place.port == nil else {
+            throw CommandFailure(.usage, "\"\(text)\" is not a host: write its name or address, without a port")
+        }
+        description = InternetAddress(place.host)?.description ?? HostName.canonical(place.host)
+        guard agent.isWellFormed else {
+            throw CommandFailure(.usage, "\(description) cannot name an agent: \(RegionHosts.rule)")
+        }
+    }
+
+    /// The agent there has the host's name, so that people find it.
+    var agent: AgentID { AgentID(description.replacing(":", with: "-")) }
+
+    var address: InternetAddress? { InternetAddress(description) }
+
+    /// As it stands in a URL.
+    var inURL: String { description.contains(":") ? "[\(description)]" : description }
+}
+
+/// The page that shows whether a region is well, as people write it: `80/`, `8080/health`.
+struct WebPage: Hashable, Sendable {
+    let port: UInt16
+    let path: String
+
+    /// Reads what a person wrote; `closed` are ports that are closed in a standby, where the page must answer.
+    init(_ text: String, closed: [UInt16]) throws(CommandFailure) {
+        let portText = text.prefix { $0 != "/" }
+        let path = text.dropFirst(portText.count)
+        guard let port = UInt16(portText), port > 0, WebAddress("http://host\(path)") != nil else {
+            throw CommandFailure(.usage, "write PORT or PORT/PATH, such as 8080/health")
+        }
+        guard !closed.contains(port) else {
+            let reason = "a fence closes it in the standby, which would never be well, and no failover would succeed"
+            let advice = "have the checks ask another port, such as 8080/health"
+            throw CommandFailure(.usage, "port \(port) is among those for writes: \(reason); \(advice)")
+        }
+        self.port = port
+        self.path = path.isEmpty ? "/" : String(path)
+    }
+
+    /// The part of the URL that differs between regions.
+    func origin(on host: HostAddress) -> String {
+        switch port {
+        case 80: "http://\(host.inURL)"
+        case 443: "https://\(host.inURL)"
+        case _: "\(port == 8443 ? "https" : "http")://\(host.inURL):\(port)"
+        }
+    }
+}
+
+/// The DNS record that moves with the application.
+struct DNSOutline: Hashable, Sendable {
+    let record: String
+    let server: String
+    let zone: String
+    /// The TSIG key, as its file has it.
+    let key: String
+}

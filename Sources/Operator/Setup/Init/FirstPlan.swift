@@ -1,0 +1,214 @@
+import Client
+import Domain
+import PlanFile
+import Runbook
+
+/// The first plan of an application, as a person would write it. What the answers leave out stands there as a comment, ready to be
+/// filled in.
+struct FirstPlan {
+    let outline: ClusterOutline
+    let text: String
+    let warnings: [Finding]
+
+    /// - Throws: what lint calls an error: answers that are each right and do not fit together.
+    init(_ outline: ClusterOutline) throws(CommandFailure) {
+        self.outline = outline
+        let parts = [
+            Self.opening(outline), try Self.regions(outline), try Self.checks(outline), try Self.dns(outline),
+            try Self.scenario(outline), try Self.channels(outline),
+        ]
+        text = parts.joined(separator: "\n")
+        let reading = PlanFile.read(text: text, fileName: Self.fileName(outline))
+        let findings = reading.findings.map(\.finding) + (reading.plan.map { Lint.findings(in: $0) } ?? [])
+        if let error = findings.first(where: { $0.severity == .error }) {
+            throw CommandFailure(.usage, "no valid plan follows from these answers: \(error.path): \(error.message)")
+        }
+        // Both runbooks may lack the same.
+        var said: Set<String> = []
+        warnings = findings.filter { $0.severity == .warning && said.insert($0.message).inserted }
+    }
+
+    var fileName: String { Self.fileName(outline) }
+
+    private static func fileName(_ outline: ClusterOutline) -> String { "\(outline.application).yaml" }
+
+    private static func opening(_ outline: ClusterOutline) -> String {
+        // The RTO has room for the timeouts of all steps.
+        let lease =
+            "detection:\n  lease: {ttl: 15s}                      # for a single controller; with three leave it out\n"
+        return """
+            # What Holdfast does when a region of \(outline.application) fails.
+            # After a change: holdfast plan apply \(fileName(outline)) --reason "..."
+            version: 1
+            application: \(outline.application)
+
+            objectives: {rto: 1h\(outline.postgres == nil ? "" : ", rpo: 1m")}
+
+            """ + (outline.controllers.isSingle ? "\n" + lease : "")
+    }
+
+    private static func regions(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+        func serving(_ region: RegionHosts, _ role: String) throws(CommandFailure) -> String {
+            let web = try JSONText.line(of: outline.page.origin(on: region.first))
+            let address = try JSONText.line(of: "\(region.first.inURL):\(outline.page.port)")
+            let host = outline.startup.needsDatabase ? ", host: \(address)" : ""
+            return "  \(region.region): {role: \(role), endpoints: {web: \(web)\(host)}}\n"
+        }
+        let witness = outline.witness.map { "  \($0.region): {role: witness}\n" } ?? ""
+        return try "regions:\n" + serving(outline.active, "active") + serving(outline.standby, "standby") + witness
+    }
+
+    private static func checks(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+        let url = try JSONText.line(of: "{{region.endpoints.web}}\(outline.page.path)")
+        let database = outline.postgres.map {
+            """
+              db: {uses: postgres, with: {database: "\($0.name)"}, critical: true}
+              replica-lag: {uses: postgres.replication, with: {database: "\($0.name)", warn_above: 1m}}
+
+            """
+        }
+        let purpose =
+            outline.startup.needsDatabase
+            ? "the application itself" : "a page that needs no database: the standby's is fenced"
+        let standby = """
+                only_active: true                    # the standby's database is fenced, so it cannot answer there
+              host:                                  # can the standby be reached? Nothing has to listen there
+                uses: tcp
+                with: {address: "{{region.endpoints.host}}", allow_refused: true}
+                critical: true
+                from: [vantage]
+
+            """
+        return """
+            checks:
+              web:                                   # \(purpose)
+                uses: http
+                with: {url: \(url)}
+                critical: true
+                from: [local, vantage]               # from inside the region and from the others
+
+            """ + (outline.startup.needsDatabase ? standby : "") + (database ?? "")
+    }
+
+    private static func dns(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+        guard let dns = outline.dns else {
+            let example = DNSOutline(
+                record: "\(outline.application).example.com",
+                server: "ns1.example.com",
+                zone: "example.com",
+                key: ""
+            )
+            let needs =
+                !outline.takeOver.isEmpty ? "needs: take-over, " : outline.postgres == nil ? "" : "needs: promote, "
+            let section = try records(of: example, outline).split(separator: "\n").map { "# \($0)\n" }.joined()
+            return """
+                # To change DNS when the application moves, fill this in, add this step to each runbook, and give `verify` the line `needs: dns`:
+                #   - {id: dns, uses: dns.failover, with: {record: public, to: "{{target}}"}, \(needs)retry: {attempts: 7, backoff: 2s}}
+                \(section)
+                """
+        }
+        return try records(of: dns, outline)
+    }
+
+    private static func records(of dns: DNSOutline, _ outline: ClusterOutline) throws(CommandFailure) -> String {
+        let hosts = [outline.active.first, outline.standby.first]
+        let type =
+            switch (hosts[0].address, hosts[1].address) {
+            case (.v4?, .v4?): "A"
+            case (.v6?, .v6?): "AAAA"
+            case (_, _): "CNAME"
+            }
+        let server = try JSONText.line(of: dns.server)
+        let values = try hosts.map { host throws(CommandFailure) in try JSONText.line(of: [host.description]) }
+        return """
+            dns:
+              public:
+                uses: rfc2136
+                with: {server: \(server), zone: \(dns.zone), key_file: /etc/holdfast/dns.key}
+                record:
+                  name: \(dns.record)
+                  type: \(type)
+                  ttl: 5
+                  values:                            # where customers reach each region
+                    \(outline.active.region): \(values[0])
+                    \(outline.standby.region): \(values[1])
+
+            """
+    }
+
+    private static func scenario(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+        let mode =
+            outline.isAutomatic
+            ? "automatic                      # `approval` asks a person first"
+            : "approval                       # automatic needs a witness, and two agents in every region"
+        let grace = outline.startup.time.map { ", restart_grace: \($0.text)" } ?? ""
+        let failure = """
+            scenarios:
+              region-failure:
+                when: {region: active, verdict: [failed, unreachable]\(grace)}
+                mode: \(mode)
+                runbook:
+            \(try steps(outline, isPlanned: false))
+            """
+        guard outline.postgres != nil else { return failure }
+        return """
+            \(failure)
+              # What `holdfast switchover` and `holdfast failback` run: nothing is lost, and the old server follows the new one.
+              switchover:
+                failover: true
+                runbook:
+            \(try steps(outline, isPlanned: true))
+            """
+    }
+
+    private static func steps(_ outline: ClusterOutline, isPlanned: Bool) throws(CommandFailure) -> String {
+        var text = ""
+        var last: String?
+        func add(_ id: String, _ kind: String, with: String, _ more: String...) {
+            let lines = ["uses: \(kind)", "with: {\(with)}"] + (last.map { ["needs: \($0)"] } ?? []) + more
+            text += "      - id: \(id)\n" + lines.map { "        \($0)\n" }.joined()
+            last = id
+        }
+        func database(in region: String) -> String? {
+            outline.postgres.map { #"region: "{{\#(region)}}", database: "\#($0.name)""# }
+        }
+        if isPlanned, let source = database(in: "source") {
+            add("fence", "postgres.fence", with: source, "outputs: [lsn]")
+        }
+        if let target = database(in: "target") {
+            add(
+                "promote",
+                "postgres.promote",
+                with: target + (isPlanned ? #", at_least: "{{steps.fence.outputs.lsn}}""# : "")
+            )
+        } else if outline.takeOver.isEmpty {
+            text += """
+                      # Steps run at the same time unless one `needs` another. What makes the target ready comes first.
+                      # Nothing here promotes a database: holdfast init --postgres writes the steps for PostgreSQL.
+
+                """
+        }
+        if !outline.takeOver.isEmpty {
+            let parameters = #"region: "{{target}}", hook: take-over"#
+            add("take-over", "hook", with: parameters, "timeout: 5m", "retry: {attempts: 2, backoff: 5s}")
+        }
+        if outline.dns != nil {
+            let parameters = #"record: public, to: "{{target}}""#
+            add("dns", "dns.failover", with: parameters, "retry: {attempts: 7, backoff: 2s}")
+        }
+        let page = try JSONText.line(of: "{{target.endpoints.web}}\(outline.page.path)")
+        let retry =
+            "retry: {attempts: 35, backoff: 2s, longest_backoff: 10s}   # five minutes for the application to start"
+        add("verify", "http.verify", with: "url: \(page)", "timeout: 10s", retry)
+        if isPlanned, let source = database(in: "source") {
+            add("rejoin", "postgres.rejoin", with: source, "on_failure: continue")
+        }
+        return text
+    }
+
+    private static func channels(_ outline: ClusterOutline) throws(CommandFailure) -> String {
+        let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast")
+        let section = "communications: {channels: {on-call: {uses: webhook, with: {\(try webhook.parameter)}}}}\n"
+        return outline.alerts == nil ? "# Who is told, by a POST to this URL:\n# \(section)" : section
+    }
+}

@@ -1,0 +1,190 @@
+import ArgumentParser
+import Client
+import Domain
+
+/// `holdfast init`: needs no controller.
+struct InitCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "init",
+        abstract: "Sets up a cluster: its authority, a bundle for each host, your certificate and a first plan.",
+        discussion: """
+            On a terminal it asks for what you leave out. With the cluster's name, --active and --standby it asks nothing:
+
+            holdfast init acme --active us-east-1=10.1.0.5,10.1.0.6 --standby us-west-2=10.2.0.5,10.2.0.6 --witness \
+            eu-west-1=10.3.0.5,10.3.0.6
+
+            It writes a new directory, changes nothing else, and prints the commands that bring the bundles to the hosts. \
+            holdfast check says at any time which of them comes next. More hosts: holdfast add-host.
+            """
+    )
+
+    @OptionGroup var answers: InitOptions
+    @Option(help: ArgumentHelp("The new directory; by default the cluster's name.", valueName: "directory"))
+    var dir: String?
+    @OptionGroup var output: OutputOptions
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let outline = try await answers.outline(in: environment)
+        let plan = try FirstPlan(outline)
+        let directory = ClusterDirectory(path: dir ?? outline.cluster)
+        let setUp = try directory.create(outline, plan, now: environment.now)
+        let report = InitReport(
+            directory: directory.path,
+            plan: "\(directory.path)/\(plan.fileName)",
+            operator: directory.operatorFolder,
+            hosts: setUp.hosts.map { HostView($0.address, in: directory) },
+            steps: setUp.steps(in: directory, SetUpProgress(isPlanValid: outline.postgres != nil), environment)
+        )
+        try output.show(report, in: environment, as: report.lines(outline))
+        guard output.output == .text else { return }
+        for warning in plan.warnings { environment.warn("\(report.plan): \(warning.message)") }
+        if outline.startup.needsDatabase, outline.takeOver.isEmpty {
+            environment.warn(
+                "no step starts the application after a move: add --take-over, or have its service restart without a limit"
+            )
+        }
+        if outline.controllers.isSingle { environment.warn(SetUp.singleController) }
+    }
+}
+
+/// What `--output json` prints of a new cluster.
+private struct InitReport: Encodable {
+    var outcome = "done"
+    var directory: String
+    var plan: String
+    var `operator`: String
+    /// In the order in which to set them up.
+    var hosts: [HostView]
+    var steps: [SetUpStep]
+
+    func lines(_ outline: ClusterOutline) -> [StyledText] {
+        let isForgotten = outline.postgres == nil && outline.takeOver.isEmpty && outline.writePorts.contains(5432)
+        let database = "This plan promotes no database. For PostgreSQL, remove \(directory) and add --postgres 15/main."
+        let standby =
+            "The page must answer in the standby, without a database. If it cannot, remove \(directory) and add --needs-database."
+        return [StyledText("\(directory) has the cluster \(outline.cluster). Next:", .good)]
+            + steps.enumerated().flatMap { index, step in
+                [StyledText("\(index + 1). \(step.title)"), StyledText("   \(step.command)", .strong)]
+            }
+            + (isForgotten ? [StyledText(database, .warning)] : [])
+            + (outline.postgres == nil || outline.startup.needsDatabase ? [] : [StyledText(standby)])
+            + [
+                StyledText("At any time, holdfast check says what is done and what comes next."),
+                StyledText("Keep \(directory) safe and off the hosts: it has their keys, and can issue certificates."),
+            ]
+    }
+}
+
+/// A host and its bundle, for programs.
+struct HostView: Encodable {
+    let host: String
+    let bundle: String
+
+    init(_ host: String, in directory: ClusterDirectory) {
+        self.host = host
+        bundle = directory.bundleFile(host)
+    }
+}
+
+/// The answers as options.
+struct InitOptions: ParsableArguments {
+    @Argument(help: "The cluster's name; one cluster guards all your applications.")
+    var cluster: String?
+
+    @Option(help: "The first application; by default it has the cluster's name.")
+    var application: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "The region that serves, and its hosts. The first of them has the web page.",
+            valueName: "region=host,host"
+        )
+    )
+    var active: String?
+
+    @Option(help: ArgumentHelp("The region that takes over.", valueName: "region=host,host"))
+    var standby: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "The region that only watches. Failovers are automatic with it, and with two hosts in each region.",
+            valueName: "region=host,host"
+        )
+    )
+    var witness: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Where the controller outside the regions that serve runs; by default on the witness's first host.",
+            valueName: "region=host"
+        )
+    )
+    var controller: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "3, one in each region, or 1, whose loss keeps customers from writing. By default 3, but 1 if --controller is given.",
+            valueName: "number"
+        )
+    )
+    var controllers: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "The ports through which writes come, that of PostgreSQL first; by default 5432.",
+            valueName: "port,port"
+        )
+    )
+    var writes: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "PostgreSQL on the first host of both regions that serve, such as 15/main. The bundles set up its standby too.",
+            valueName: "version/cluster"
+        )
+    )
+    var postgres: String?
+
+    @Option(help: ArgumentHelp("The page that shows that a region is well; by default 80/.", valueName: "port/path"))
+    var web: String?
+
+    @Flag(
+        help:
+            "The application cannot start, or serve that page, without its database. It may then be stopped in the standby."
+    )
+    var needsDatabase = false
+
+    @Option(
+        help: ArgumentHelp(
+            "How long a restart of the application may take before it starts a failover; by default 2m with --needs-database, else 0s.",
+            valueName: "duration"
+        )
+    )
+    var startTime: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "What a region's first host runs to take over, such as a script that deploys the application.",
+            valueName: "command"
+        )
+    )
+    var takeOver: String?
+
+    @Option(help: ArgumentHelp("The DNS name that is to follow the application.", valueName: "name"))
+    var dns: String?
+
+    @Option(help: ArgumentHelp("The primary name server of its zone.", valueName: "host"))
+    var dnsServer: String?
+
+    @Option(help: ArgumentHelp("Its zone; by default the name without its first part.", valueName: "name"))
+    var dnsZone: String?
+
+    @Option(help: ArgumentHelp("The TSIG key that may change it, as tsig-keygen writes it.", valueName: "file"))
+    var dnsKey: String?
+
+    @Option(help: ArgumentHelp("Where alerts are posted.", valueName: "url"))
+    var alerts: String?
+
+    @Option(help: ArgumentHelp("Your name in the journal; by default that of your account.", valueName: "name"))
+    var `operator`: String?
+}

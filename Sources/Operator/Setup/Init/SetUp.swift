@@ -1,0 +1,156 @@
+import Client
+import Domain
+import Foundation
+
+/// What has to be done with the files of `holdfast init`. It is kept as set-up.json, for `holdfast check`.
+struct SetUp: Codable, Hashable, Sendable {
+    struct Host: Codable, Hashable, Sendable {
+        let address: String
+        /// `nil` where it has only a controller.
+        var agent: AgentID?
+        var controller: ControllerID?
+        /// Whether its agent closes a port that customers use now.
+        var isServing = false
+    }
+
+    let application: ApplicationID
+    let writePorts: [UInt16]
+    /// In the order in which to set them up.
+    var hosts: [Host]
+    /// The host of the PostgreSQL primary; `nil` where the plan has to be completed by hand.
+    let primary: String?
+    let hasDNS: Bool
+
+    static let fileName = "set-up.json"
+
+    static let singleController =
+        "there is one controller: if its host is lost, customers cannot write after 15 s, and no one is paged"
+}
+
+/// What is known to be done.
+struct SetUpProgress {
+    /// By address.
+    var withAgentPackage: Set<String> = []
+    var withControllerPackage: Set<String> = []
+    var setUp: Set<String> = []
+    var isOperatorSetUp = false
+    var isPlanValid = false
+    var isPrimaryPrepared = false
+    var isPlanApplied = false
+    var isDNSAdopted = false
+}
+
+/// One thing to do, ready to be copied.
+struct SetUpStep: Encodable, Hashable {
+    let title: String
+    /// For the hosts that still need it.
+    let command: String
+    let isDone: Bool
+    /// Whether customers wait while it is under way.
+    var closesPorts = false
+}
+
+extension SetUp {
+    /// The way to a guarded application.
+    func steps(in directory: ClusterDirectory, _ done: SetUpProgress, _ environment: CommandEnvironment) -> [SetUpStep]
+    {
+        let plan = ShellText.word("\(directory.path)/\(application).yaml")
+        let bundle = { (host: String) in "< \(ShellText.word(directory.path))/hosts/\(host)" }
+        let waiting = hosts.filter { !done.setUp.contains($0.address) }
+        let (first, last) = (
+            waiting.filter { !$0.isServing }.map(\.address), waiting.filter(\.isServing).map(\.address)
+        )
+        let serving = hosts.filter(\.isServing).map(\.address).joined(separator: " and ")
+        let ports = writePorts.map(String.init).joined(separator: " and ")
+        let reason = #"--reason "first plan""#
+        let applying = done.isPlanApplied ? [] : ["holdfast plan apply \(plan) \(reason)"]
+        let steps: [SetUpStep?] = [
+            Self.installing("agent", on: hosts.filter { $0.agent != nil }, but: done.withAgentPackage),
+            Self.installing("controller", on: hosts.filter { $0.controller != nil }, but: done.withControllerPackage),
+            SetUpStep(
+                title: "let this machine reach the cluster",
+                command: Self.operatorCommand(directory, environment),
+                isDone: done.isOperatorSetUp
+            ),
+            primary != nil && done.isPlanValid
+                ? nil
+                : SetUpStep(
+                    title: "read and complete the plan, until this finds no error",
+                    command: "holdfast plan lint \(plan)",
+                    isDone: done.isPlanValid
+                ),
+            primary.map {
+                SetUpStep(
+                    title: "prepare PostgreSQL on \($0): roles, rules and settings. This may restart it once; "
+                        + "without -s prepare-postgres it only shows the changes",
+                    command: "ssh root@\($0) sh -s prepare-postgres \(bundle($0))",
+                    isDone: done.isPrimaryPrepared
+                )
+            },
+            SetUpStep(
+                title: "set up the hosts that serve no customers" + (primary == nil ? "" : ", and the standby"),
+                command: Self.loop(first) { "ssh root@\($0) sh \(bundle($0))" },
+                isDone: first.isEmpty
+            ),
+            SetUpStep(
+                title: "set up \(serving) and apply the plan: in between, port \(ports) is closed there",
+                // Without a leader the plan could not be applied, and the port would stay closed.
+                command: (["holdfast controllers"] + last.map { "ssh root@\($0) sh \(bundle($0))" } + applying).joined(
+                    separator: " && "
+                ),
+                isDone: last.isEmpty && done.isPlanApplied,
+                closesPorts: true
+            ),
+            !hasDNS
+                ? nil
+                : SetUpStep(
+                    title: "let Holdfast change the DNS record",
+                    command: "holdfast dns adopt \(application) public \(reason)",
+                    isDone: done.isDNSAdopted
+                ),
+        ]
+        return steps.compactMap(\.self)
+    }
+
+    /// The command for Debian. `scp` takes any host in brackets, and needs them around an address of IPv6.
+    private static func installing(_ program: String, on hosts: [Host], but done: Set<String>) -> SetUpStep {
+        let (package, missing) = ("holdfast-\(program)", hosts.map(\.address).filter { !done.contains($0) })
+        let command = loop(missing) { host in
+            let place = missing.contains { $0.contains(":") } ? "\"root@[\(host)]:\"" : "root@\(host):"
+            return "scp \(package)_*.deb \(place) && ssh root@\(host) apt-get install -y ./\(package)_*.deb"
+        }
+        return SetUpStep(title: "install \(package) from this directory", command: command, isDone: missing.isEmpty)
+    }
+
+    /// It stops at the first host that fails, so that its message is the last one on the screen.
+    private static func loop(_ hosts: [String], _ command: (String) -> String) -> String {
+        guard hosts.count > 1 else { return hosts.first.map(command) ?? "" }
+        return "for host in \(hosts.joined(separator: " ")); do \(command("$host")) || break; done"
+    }
+
+    /// Never in the place of another cluster's files.
+    private static func operatorCommand(_ directory: ClusterDirectory, _ environment: CommandEnvironment) -> String {
+        let files = ShellText.word(directory.operatorFolder)
+        guard ConnectionSettings.usualFile(in: environment).map(TextFile.exists) ?? false else {
+            return "install -D -m 600 -t ~/.config/holdfast \(files)/*"
+        }
+        return "export HOLDFAST_CONFIG=$(realpath \(files)/config.yaml)"
+    }
+}
+
+extension ClusterDirectory {
+    /// `nil` for a directory of an older version.
+    func setUp() throws(CommandFailure) -> SetUp? {
+        guard TextFile.exists(setUpFile) else { return nil }
+        let text = try TextFile.read(setUpFile)
+        do { return try JSONDecoder().decode(SetUp.self, from: Data(text.utf8)) } catch {
+            throw CommandFailure(.failed, "\(setUpFile) is damaged: remove it, and ask holdfast ready instead")
+        }
+    }
+
+    func save(_ setUp: SetUp) throws(CommandFailure) {
+        try TextFile.replace(setUpFile, with: try JSONText.text(of: setUp) + "\n", .everyone)
+    }
+
+    var setUpFile: String { "\(path)/\(SetUp.fileName)" }
+}

@@ -1,0 +1,194 @@
+import Client
+import Cryptography
+import Domain
+import Foundation
+import Ports
+
+/// The directory in which a cluster's authority lives:
+///
+/// - `ca.crt`, what everyone trusts; `ca.key`, for its owner only; `ca.crl`, what is revoked
+/// - `issued/KIND-NAME.crt` and `.key`
+/// - `index.json`, what was issued and revoked
+struct PKIDirectory: Hashable, Sendable {
+    let path: String
+
+    var certificateFile: String { "\(path)/ca.crt" }
+    var keyFile: String { "\(path)/ca.key" }
+    var listFile: String { "\(path)/ca.crl" }
+    var indexFile: String { "\(path)/index.json" }
+    var lockFile: String { "\(path)/.lock" }
+
+    /// Makes the directory with a new authority and an empty revocation list.
+    func create(cluster: String, days: Int, now: Timestamp) throws(CommandFailure) {
+        guard !TextFile.exists(indexFile), !TextFile.exists(keyFile) else {
+            throw CommandFailure(.refused, "\(path) already has an authority: choose another directory")
+        }
+        try makeFolders()
+        try withLock { () throws(CommandFailure) in
+            try CommandFailure.wrapping { () throws(CryptographyError) in
+                let validity = Validity(
+                    notBefore: now + (.zero - CertificateLife.clockSkew),
+                    notAfter: now + CertificateLife.day * days
+                )
+                let authority = try CertificateAuthority.create(name: "\(cluster) authority", validity: validity)
+                try PEMFile.create(keyFile, authority.keyPEM)
+                try PEMFile.create(certificateFile, authority.certificatePEM, access: .everyone)
+            }
+            var index = PKIIndex(cluster: cluster)
+            try writeList(of: &index, signedBy: try authority(), days: CertificateLife.revocationList, now: now)
+        }
+    }
+
+    /// Reads and changes the index while no other command does.
+    func change<Result>(
+        _ body: (inout PKIIndex, CertificateAuthority) throws(CommandFailure) -> Result
+    ) throws(CommandFailure) -> Result {
+        guard TextFile.exists(indexFile) else { throw missing }
+        return try withLock { () throws(CommandFailure) in
+            var index = try index()
+            return try body(&index, try authority())
+        }
+    }
+
+    func index() throws(CommandFailure) -> PKIIndex {
+        guard TextFile.exists(indexFile) else { throw missing }
+        let text = try TextFile.read(indexFile)
+        do {
+            let index = try JSONDecoder().decode(PKIIndex.self, from: Data(text.utf8))
+            guard index.version == 1 else {
+                throw CommandFailure(.failed, "\(indexFile) was written by a newer version: use that version")
+            }
+            return index
+        } catch let failure as CommandFailure {
+            throw failure
+        } catch {
+            throw CommandFailure(.failed, "\(indexFile) is damaged (\(error)): restore it from a backup")
+        }
+    }
+
+    func write(_ index: PKIIndex) throws(CommandFailure) {
+        let text = try JSONText.text(of: index) + "\n"
+        try CommandFailure.wrapping { () throws(CryptographyError) in
+            try PEMFile.replace(indexFile, text, access: .everyone)
+        }
+    }
+
+    /// Writes the next revocation list, the index first: a number is never used twice.
+    func writeList(
+        of index: inout PKIIndex,
+        signedBy authority: CertificateAuthority,
+        days: Int,
+        now: Timestamp
+    ) throws(CommandFailure) {
+        index.revocationListNumber += 1
+        try write(index)
+        let (revoked, number) = (index.revocations, index.revocationListNumber)
+        try CommandFailure.wrapping { () throws(CryptographyError) in
+            let list = try authority.revocationList(
+                revoked: revoked,
+                number: number,
+                thisUpdate: now,
+                nextUpdate: now + CertificateLife.day * days
+            )
+            try PEMFile.replace(listFile, list, access: .everyone)
+        }
+    }
+
+    func certificate() throws(CommandFailure) -> Certificate {
+        try CommandFailure.wrapping { () throws(CryptographyError) in
+            try Certificate(pem: try TextFile.readPEM(certificateFile))
+        }
+    }
+
+    /// When the next revocation list is due; `nil` without a list.
+    func listEnd() throws(CommandFailure) -> Timestamp? {
+        guard TextFile.exists(listFile) else { return nil }
+        return try CommandFailure.wrapping { () throws(CryptographyError) in
+            try RevocationList.all(pem: try PEMFile.read(listFile)).first?.nextUpdate
+        }
+    }
+
+    private func authority() throws(CommandFailure) -> CertificateAuthority {
+        try CommandFailure.wrapping { () throws(CryptographyError) in
+            try CertificateAuthority(
+                certificatePEM: try TextFile.readPEM(certificateFile),
+                keyPEM: Secret(try PEMFile.read(keyFile))
+            )
+        }
+    }
+
+    private var missing: CommandFailure {
+        CommandFailure(
+            .failed,
+            "\(path) has no authority: name its directory with --dir, or create a new authority with holdfast pki init"
+        )
+    }
+}
+
+extension PKIDirectory {
+    /// The directory and `issued` in it, for the owner's eyes only.
+    func makeFolders() throws(CommandFailure) {
+        do {
+            try FileManager.default.createDirectory(
+                atPath: "\(path)/issued",
+                withIntermediateDirectories: true,
+                attributes: [.posixPermissions: 0o700]
+            )
+        } catch {
+            throw CommandFailure(.failed, "cannot create \(path)/issued: \(error.systemReason)")
+        }
+    }
+
+    /// Runs alone: two commands at once would lose one another's entries, and a certificate that is not in the index
+    /// can never be revoked.
+    func withLock<Result>(_ body: () throws(CommandFailure) -> Result) throws(CommandFailure) -> Result {
+        let file = open(lockFile, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard file >= 0 else {
+            throw CommandFailure(.failed, "cannot open \(lockFile): \(String(cString: strerror(errno)))")
+        }
+        defer { close(file) }
+        guard flock(file, LOCK_EX | LOCK_NB) == 0 else {
+            throw CommandFailure(.failed, "another command is using \(path): try again when it has ended")
+        }
+        // Not by closing alone: a child that was just forked has the descriptor until it runs its own program.
+        defer { flock(file, LOCK_UN) }
+        return try body()
+    }
+}
+
+/// What an authority remembers: every certificate it has issued, and which of them it has revoked.
+struct PKIIndex: Hashable, Codable {
+    struct Entry: Hashable, Codable {
+        var serial: String
+        var kind: CertificateHolder.Kind
+        /// Where an agent stands.
+        var region: RegionID?
+        var name: String
+        /// The path without its end `.crt` or `.key`, from the authority's directory on.
+        var file: String
+        var issuedAt: Timestamp
+        var expiresAt: Timestamp
+        var revokedAt: Timestamp?
+        /// `nil` unless it is of an operator who may not do everything.
+        var may: OperatorRole?
+
+        var roleWords: String { may.map { " (may \($0.rawValue))" } ?? "" }
+    }
+
+    /// Of this file's form.
+    var version = 1
+    var cluster: String
+    /// The number of the last revocation list; it only grows (RFC 5280, 5.2.3).
+    var revocationListNumber: Int64 = 0
+    var certificates: [Entry] = []
+
+    init(cluster: String) { self.cluster = cluster }
+
+    /// Everything the next revocation list has to say.
+    var revocations: [Revocation] {
+        certificates.compactMap { entry in
+            guard let time = entry.revokedAt, let serial = CertificateSerial(hex: entry.serial) else { return nil }
+            return Revocation(serial: serial, revokedAt: time)
+        }
+    }
+}

@@ -1,0 +1,170 @@
+import ArgumentParser
+import Client
+import Cryptography
+import Domain
+
+/// `holdfast pki issue`.
+struct PKIIssueCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "issue",
+        abstract: "Issues a certificate with a new key.",
+        discussion: """
+            It writes a certificate and a key below issued/ in the authority's directory, and names the files to \
+            copy. To undo: holdfast pki revoke.
+            """,
+        subcommands: [PKIIssueAgentCommand.self, PKIIssueControllerCommand.self, PKIIssueOperatorCommand.self]
+    )
+}
+
+/// `holdfast pki issue agent`.
+private struct PKIIssueAgentCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "agent",
+        abstract: "Issues a certificate for an agent.",
+        discussion: """
+            The certificate names the region and the agent, which must be the same in agent.yaml. Copy the files to \
+            its host.
+            """
+    )
+
+    @Argument(help: "The agent's region, as in the plans.") var region: RegionID
+    @Argument(help: "The agent's id, as in agent.yaml.") var agent: AgentID
+    @OptionGroup var options: IssueOptions
+
+    var output: OutputOptions { options.output }
+
+    func validate() throws {
+        guard region.isWellFormed, agent.isWellFormed else { throw ValidationError.malformedName }
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try options.issue(.agent(region: region, id: agent), in: environment)
+    }
+}
+
+/// `holdfast pki issue controller`.
+private struct PKIIssueControllerCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "controller",
+        abstract: "Issues a certificate for a controller.",
+        discussion: """
+            Give every name and address by which agents and operators reach it, with --dns and --ip. Copy the files \
+            to its host. A renewed certificate keeps them, unless you give others.
+            """
+    )
+
+    @Argument(help: "The controller's id, as in controller.yaml.") var controller: ControllerID
+    @Option(help: "A host name of the controller; may be repeated.") var dns: [String] = []
+    @Option(help: "An IP address of the controller; may be repeated.") var ip: [String] = []
+    @OptionGroup var options: IssueOptions
+
+    var output: OutputOptions { options.output }
+
+    func validate() throws {
+        guard controller.isWellFormed else { throw ValidationError.malformedName }
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        try options.issue(.controller(controller), dnsNames: dns, addresses: ip, in: environment)
+    }
+}
+
+/// `holdfast pki issue operator`.
+private struct PKIIssueOperatorCommand: RunnableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "operator",
+        abstract: "Issues a certificate for an operator.",
+        discussion: """
+            Give each operator a certificate of their own: the journal has the name in it. Its role says what it allows: \
+            look only asks and makes dry runs; answer also answers questions and keeps incidents, actions and reviews; act \
+            allows every command.
+            """
+    )
+
+    @Argument(help: "The operator's name, as it will be in the journal.") var name: OperatorName
+    @Option(
+        help: ArgumentHelp("The role; by default that of the operator's last certificate, or act.", valueName: "role")
+    )
+    var may: OperatorRole?
+    @OptionGroup var options: IssueOptions
+
+    var output: OutputOptions { options.output }
+
+    func validate() throws {
+        guard name.isWellFormed else { throw ValidationError.malformedName }
+    }
+
+    func run(in environment: CommandEnvironment) async throws(CommandFailure) {
+        let role = if let may { may } else { try options.pki.directory.role(of: name) }
+        try options.issue(.operator(name, may: role), in: environment)
+    }
+}
+
+/// What every `pki issue` needs.
+private struct IssueOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("How long the certificate is valid; by default a year.", valueName: "days"))
+    var days: DaysArgument?
+
+    @Flag(help: "Issue another certificate for a holder that has one.")
+    var renew = false
+
+    @OptionGroup var pki: PKIOptions
+    @OptionGroup var output: OutputOptions
+
+    func issue(
+        _ identity: PeerIdentity,
+        dnsNames: [String] = [],
+        addresses: [String] = [],
+        in environment: CommandEnvironment
+    ) throws(CommandFailure) {
+        let holder = CertificateHolder(identity: identity)
+        let order = CertificateSpec(
+            holder: holder,
+            dnsNames: dnsNames,
+            addresses: addresses,
+            days: days?.days,
+            isRenewal: renew
+        )
+        let entry = try pki.directory.issue(order, now: environment.now)
+        let report = IssueReport(entry, try pki.directory.names(of: entry), in: pki.directory)
+        let hosts = (report.dnsNames + report.addresses).joined(separator: ", ")
+        let end = "valid until \(environment.times.both(entry.expiresAt)), serial \(entry.serial)"
+        let lines = [
+            StyledText("issued \(holder.title)\(entry.roleWords)\(hosts.isEmpty ? "" : " for \(hosts)"), \(end)"),
+            StyledText("copy to \(holder.place), as \(holder.usualFile).crt: \(report.certificate)"),
+            StyledText("copy there, readable by its user only, as \(holder.usualFile).key: \(report.key)"),
+            StyledText(
+                "copy there too: \(report.trust)\(holder.kind == .operator ? "" : " and \(pki.directory.listFile)")"
+            ),
+        ]
+        let next =
+            holder.kind == .operator
+            ? "write there ~/.config/holdfast/config.yaml, as yours is"
+            : "if the program runs there already: systemctl reload holdfast-\(holder.kind.rawValue)"
+        try output.show(report, in: environment, as: lines + [StyledText(next)])
+    }
+}
+
+/// What `--output json` prints of a new certificate.
+private struct IssueReport: Encodable {
+    var outcome = "done"
+    var serial: String
+    var expiresAt: Timestamp
+    var certificate: String
+    var key: String
+    var trust: String
+    var revocationList: String
+    var dnsNames: [String]
+    var addresses: [String]
+
+    init(_ entry: PKIIndex.Entry, _ names: AlternativeNames, in directory: PKIDirectory) {
+        serial = entry.serial
+        expiresAt = entry.expiresAt
+        certificate = "\(directory.path)/\(entry.file).crt"
+        key = "\(directory.path)/\(entry.file).key"
+        trust = directory.certificateFile
+        revocationList = directory.listFile
+        dnsNames = names.dnsNames
+        addresses = names.addresses
+    }
+}

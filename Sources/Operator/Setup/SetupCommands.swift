@@ -1,0 +1,9 @@
+import ArgumentParser
+
+/// The commands that set up a cluster and its certificate authority.
+package enum SetupCommands {
+    /// In the order in which the help lists them.
+    package static let all: [any ParsableCommand.Type] = [
+        InitCommand.self, CheckCommand.self, AddHostCommand.self, AddControllersCommand.self, PKICommand.self,
+    ]
+}
