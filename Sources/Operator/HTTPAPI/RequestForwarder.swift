@@ -1,6 +1,7 @@
 import Client
 import Domain
 import OperatorAPI
+import Ports
 
 /// Takes requests to the controllers: a few at a time, and again while an election goes on.
 struct RequestForwarder: Sendable {
@@ -9,8 +10,8 @@ struct RequestForwarder: Sendable {
 
     let environment: CommandEnvironment
     // A controller lets 16 operators in at once, and programs must leave room for people. Orders do not wait behind questions.
-    private let questions = Turns(3)
-    private let orders = Turns(2)
+    private let questions = Semaphore(of: 3)
+    private let orders = Semaphore(of: 2)
 
     init(_ environment: CommandEnvironment) { self.environment = environment }
 
@@ -27,14 +28,14 @@ struct RequestForwarder: Sendable {
 
     /// One try, in its turn.
     func ask<Answer>(_ question: OperatorQuestion<Answer>, of cluster: Cluster) async throws(CommandFailure) -> Answer {
-        try await questions.take { () async throws(CommandFailure) in try await cluster.ask(question) }
+        try await questions.withPermit { () async throws(CommandFailure) in try await cluster.ask(question) }
     }
 
     private func insist(on work: Route.Work, for visitor: Route.Visitor, until deadline: Instant) async -> PageReply {
         var last = Problem(.noQuorum, "too many requests wait for the controllers")
         repeat {
             do throws(CommandFailure) {
-                let reply = try await (work.command.isQuestion ? questions : orders).take {
+                let reply = try await (work.command.isQuestion ? questions : orders).withPermit {
                     () async throws(CommandFailure) -> PageReply? in
                     environment.time.now.instant < deadline ? try await work.run(visitor) : nil
                 }
@@ -56,18 +57,10 @@ struct RequestForwarder: Sendable {
     private static let longest = Duration.seconds(25)
 }
 
-/// Lets so many do their work at once, and the others in their order.
-private actor Turns {
-    private var free: Int
-    private var waiting: [CheckedContinuation<Void, Never>] = []
-
-    init(_ number: Int) { free = number }
-
-    func take<Value: Sendable>(_ work: @Sendable () async throws(CommandFailure) -> Value) async throws(CommandFailure)
-        -> Value
-    {
-        if free > 0 { free -= 1 } else { await withCheckedContinuation { waiting.append($0) } }
-        defer { if waiting.isEmpty { free += 1 } else { waiting.removeFirst().resume() } }
+extension Semaphore {
+    fileprivate func withPermit<Value>(_ work: () async throws(CommandFailure) -> Value) async throws(CommandFailure) -> Value {
+        await take()
+        defer { giveBack() }
         return try await work()
     }
 }
