@@ -65,7 +65,8 @@ private struct TokenAddCommand: RunnableCommand {
     )
 
     @Argument(help: "Its name, for the journal.") var name: TokenName
-    @Option(help: ArgumentHelp("What it allows.", valueName: "role")) var may: OperatorRole
+    @Option(name: RoleName.option, help: ArgumentHelp("What it allows.", valueName: "role"))
+    var role: RoleName
     @Option(name: .customLong("for"), help: "How long it is good, for example 90d.") var duration: DurationArgument
     @Option(help: "The reason, for the journal.") var reason = "no reason given"
     @OptionGroup var connection: ConnectionOptions
@@ -80,7 +81,7 @@ private struct TokenAddCommand: RunnableCommand {
         let order = OperatorCommand.addToken(
             name,
             digest: token.digest,
-            may: may,
+            may: role.role,
             lasts: duration.duration,
             reason: reason
         )

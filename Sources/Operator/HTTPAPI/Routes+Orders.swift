@@ -357,7 +357,7 @@ extension Route {
         let order = OperatorCommand.addToken(
             try input.take(.name("name", "For the journal.", example: "ci", longest: 63)),
             digest: token.digest,
-            may: try input.take(.choice("may", "What it allows.")),
+            may: try input.take(Field<RoleName>.choice("may", "What it allows.")).role,
             lasts: try input.take(.duration("for", "How long it is good.", example: "1h")),
             reason: try input.anyReason()
         )

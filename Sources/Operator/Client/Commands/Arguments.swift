@@ -4,7 +4,6 @@ import OperatorAPI
 
 // The nouns as arguments.
 extension PlanOverride: ExpressibleByArgument {}
-extension OperatorRole: ExpressibleByArgument {}
 extension AgentFilter.State: ExpressibleByArgument {}
 extension TokenName: ExpressibleByArgument {}
 extension RegionID: ExpressibleByArgument {}
@@ -65,4 +64,34 @@ extension ValidationError {
     package static let malformedName = ValidationError(
         "a name is 1 to 63 letters, digits, '-', '_' or '.', beginning with a letter or digit"
     )
+}
+
+/// An operator role as users write it: by its standard name, or by the name that certificates and JSON use.
+package struct RoleName: RawRepresentable, CaseIterable, ExpressibleByArgument, Sendable {
+    package let rawValue: String
+    package let role: OperatorRole
+
+    /// The standard names come first.
+    package static let allCases =
+        OperatorRole.allCases.map { RoleName($0.standardName, $0) } + OperatorRole.allCases.map { RoleName($0.rawValue, $0) }
+
+    /// `--role`, and its older spelling.
+    package static var option: NameSpecification { [.customLong("role"), .customLong("may")] }
+
+    private init(_ name: String, _ role: OperatorRole) { (rawValue, self.role) = (name, role) }
+
+    package init?(rawValue: String) {
+        guard let known = Self.allCases.first(where: { $0.rawValue == rawValue }) else { return nil }
+        self = known
+    }
+}
+
+extension OperatorRole {
+    fileprivate var standardName: String {
+        switch self {
+        case .look: "viewer"
+        case .answer: "responder"
+        case .act: "admin"
+        }
+    }
 }

@@ -76,16 +76,17 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
         abstract: "Issues a certificate for an operator.",
         discussion: """
             Give each operator a certificate of their own: the journal has the name in it. Its role says what it allows: \
-            look only asks and makes dry runs; answer also answers questions and keeps incidents, actions and reviews; act \
-            allows every command.
+            viewer (or look) only reads and makes dry runs; responder (or answer) also answers questions and keeps \
+            incidents, actions and reviews; admin (or act) allows every command.
             """
     )
 
     @Argument(help: "The operator's name, as it will be in the journal.") var name: OperatorName
     @Option(
-        help: ArgumentHelp("The role; by default that of the operator's last certificate, or act.", valueName: "role")
+        name: RoleName.option,
+ help: ArgumentHelp("The role; by default that of the operator's last certificate, or admin.", valueName: "role")
     )
-    var may: OperatorRole?
+    var role: RoleName?
     @OptionGroup var options: IssueOptions
 
     var output: OutputOptions { options.output }
@@ -95,7 +96,7 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let role = if let may { may } else { try options.pki.directory.role(of: name) }
+        let role = if let given = self.role { given.role } else { try options.pki.directory.role(of: name) }
         try options.issue(.operator(name, may: role), in: environment)
     }
 }
