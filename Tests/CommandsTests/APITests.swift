@@ -314,6 +314,24 @@ struct APITests {
         #expect(body["status"] == .integer(status) && body["detail"] == .text(fault.description))
     }
 
+    /// Generated clients use these names. They are derived from Swift type names, so renaming a type can break them.
+    @Test func everyPublishedSchemaKeepsItsName() throws {
+        let published = """
+            AgentState Application BackupHead BackupPage Briefing BriefingChoice BriefingDeed BriefingNext Census
+            CensusCheck CensusRegion CheckReport Controller ControllerPlace ControllerSetDescription Controllers
+            ControllersEntry ControllersStoreMemberEntry Denial Divergence Drill DrillRun Execution Explanation
+            ExplanationJudgement ExposureDay FenceBreach FenceDescription FollowUps FollowUpsReview Freeze Incident
+            IncidentEntry JournalRecord LastMove LeaseReport LeaseTerms LossEstimate Move Objectives ObjectivesHistory
+            ObjectivesHistoryRecovery ObjectivesTarget Observation OutputLine Plan PlanChange PlanRevision Problem
+            PromisedAction Proposal Question Readiness ReadinessObstacle Recovery RecoveryStep Region Run Status Step
+            Token TokenReport Undecided UnplannedClosings
+            """
+        let document = try JSONDecoder().decode(JSON.self, from: Data(OpenAPI.reply.body.utf8))
+        let schemas = try #require(document["components"]?["schemas"])
+        let missing = published.split(whereSeparator: \.isWhitespace).filter { schemas[String($0)] == nil }
+        #expect(missing.isEmpty, "map the renamed types to these names in Schemas.describe")
+    }
+
     /// Programs rely on it: a change shows here.
     @Test func theDescriptionIsAsItWas() async throws {
         let reply = try await Caller(Day.controller()).ask("/openapi.json", headers: ["authorization": ""])

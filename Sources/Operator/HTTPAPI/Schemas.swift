@@ -62,6 +62,7 @@ final class Schemas {
         let probe = Probe(self)
         let sample = try Value(from: probe)
         if let schema = probe.scalar { return (sample, schema) }
+        // Schema names are public API. If a type is renamed, map it to its published name here; `APITests` pins them.
         let name = String(reflecting: type).split(separator: ".").dropFirst().joined().replacing("View", with: "")
         let properties = try neighbours(of: sample).merging(probe.properties) { $1 }
         named[name] = [
