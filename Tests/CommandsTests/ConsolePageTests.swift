@@ -143,7 +143,7 @@ struct ConsolePageTests {
         other.status.withLock { $0 = Samples.briefed([Samples.well]) }
         visit.time.advance(by: .seconds(2))
         let isWell = await eventually {
-            _ = await visit.console.poller.sight(isRenewed: true)
+            _ = await visit.console.poller.latest(isRenewed: true)
             return await visit.get().body.contains("all is well")
         }
         #expect(isWell)

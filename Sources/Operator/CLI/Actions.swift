@@ -57,14 +57,14 @@ private struct ActionsAddCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let order = OperatorCommand.promise(
+        let request = OperatorCommand.promise(
             text: text,
             owner: owner,
             due: due.time(after: environment.now),
             incident: incident,
             application: application
         )
-        try output.confirm(try await connection.cluster(in: environment).send(order), in: environment)
+        try output.confirm(try await connection.cluster(in: environment).send(request), in: environment)
     }
 }
 
@@ -83,10 +83,10 @@ private struct ActionsDoneCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .finishAction(action, reason: reason) }
+    var request: OperatorCommand { .finishAction(action, reason: reason) }
 }
 
-/// A time to come: a duration from now, or the beginning of a day in UTC.
+/// A future time: a duration from now, or midnight UTC of a date.
 enum DueArgument: ExpressibleByArgument {
     case duration(Duration)
     case day(Timestamp)

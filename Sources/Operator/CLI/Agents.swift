@@ -39,12 +39,13 @@ private struct AgentsListCommand: RunnableCommand {
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let filter = AgentFilter(region: region, state: state, find: find)
         let (views, failure) = try await connection.cluster(in: environment).answerAndFailure(to: .agents(filter))
-        // A controller that waits for its store tells who has reached it. Programs would take that for the whole list.
+        // A controller that is waiting for its store lists only the agents connected to it. Scripts would mistake that
+        // for the full list.
         if var failure, output.output == .json {
             failure.isShown = false
             throw failure
         }
-        // A program that reads it wants each agent in one line.
+        // Scripts expect one line per agent.
         let width = environment.terminal.isInteractive ? environment.terminal.size.columns : nil
         let none = StyledText(filter == AgentFilter() ? "no agent has connected yet" : "no agent fits", .faint)
         try output.show(views, in: environment, as: views.isEmpty ? [none] : AgentText.lines(views, within: width))
@@ -72,7 +73,7 @@ private struct AgentsCensusCommand: RunnableCommand {
             let counts = [one.well, one.troubled, one.silent, one.drained].map { [StyledText("\($0)")] }
             table.add(lines: [[StyledText(one.region.rawValue, .strong)]] + counts)
         }
-        let checks = census.checks.map { StyledText("\($0.name) ") + StyledText($0.words) }
+        let checks = census.checks.map { StyledText("\($0.name) ") + StyledText($0.outageText) }
         try output.show(census, in: environment, as: table.lines() + checks)
     }
 }
@@ -97,7 +98,7 @@ private struct AgentsDrainCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .drain(agent: agent, reason: reason.reason) }
+    var request: OperatorCommand { .drain(agent: agent, reason: reason.reason) }
 }
 
 /// `holdfast agents undrain`.
@@ -120,5 +121,5 @@ private struct AgentsUndrainCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .undrain(agent: agent, hasRejoined: rejoined, reason: reason.reason) }
+    var request: OperatorCommand { .undrain(agent: agent, hasRejoined: rejoined, reason: reason.reason) }
 }

@@ -3,8 +3,8 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// The beginning and the end of `holdfast status`: its first words say whether customers can use the applications, and its last line is one
-/// whole command.
+/// The header and footer of `holdfast status`. The first words say whether customers can use the applications, and the
+/// last line is a complete command.
 struct BriefingText {
     /// The most urgent first.
     private let briefings: [(application: ApplicationID, briefing: Briefing)]
@@ -12,7 +12,7 @@ struct BriefingText {
     /// The controller that answers has not read the journal yet.
     private let isUnread: Bool
 
-    /// Older controllers give no briefings: then it has no lines.
+    /// Older controllers send no briefings, in which case there are no lines.
     init(_ view: StatusView) {
         let all = view.applications.compactMap { one in
             one.briefing.map { (application: one.application, briefing: $0) }
@@ -52,7 +52,7 @@ struct BriefingText {
         return [Self.lines(of: next)]
     }
 
-    /// When no controller answers.
+    /// The text for when no controller responds.
     static func withoutControllers(at addresses: [String], about application: ApplicationID?) -> [StyledText] {
         [
             doubt(about: application, "no controller answers"),
@@ -67,7 +67,7 @@ struct BriefingText {
             )
     }
 
-    /// Whether a line of the rest would only repeat the beginning.
+    /// Whether a line of the body would only repeat the header.
     func says(_ line: StyledText) -> Bool {
         let text = line.plain.drop { $0 == " " }
         return shown.contains { $0.wrong.contains { StyledText($0).plain == text } }

@@ -51,7 +51,7 @@ package struct CommandLineTool: Sendable {
         }
     }
 
-    /// Help and versions are asked for and no errors; everything else is wrong usage.
+    /// Requests for help or the version are not errors; everything else is a usage error.
     private func explain(_ error: any Error, of arguments: [String]) -> Int32 {
         let text = HoldfastCommand.fullMessage(for: error)
         guard HoldfastCommand.exitCode(for: error).isSuccess else {
@@ -80,7 +80,7 @@ package struct CommandLineTool: Sendable {
 }
 
 extension CommandLineTool {
-    /// The command that was probably meant by a word which is none, `plan lint` for `lint`; the parser itself suggests options only.
+    /// Suggests a command for an unknown word, such as `plan lint` for `lint`. The parser itself only suggests options.
     private static func likelyCommand(in arguments: [String]) -> String? {
         var command: any ParsableCommand.Type = HoldfastCommand.self
         var path = [HoldfastCommand._commandName]
@@ -98,7 +98,8 @@ extension CommandLineTool {
         return nil
     }
 
-    /// A missing option, if another word looks like it. The parser tells of unknown options only where nothing is missing.
+    /// The missing option, if an argument looks like a misspelling of it. The parser reports unknown options only when
+    /// none is missing.
     private static func option(_ missing: Substring?, misspeltIn arguments: [String]) -> String? {
         guard let missing = missing.map(String.init), !arguments.contains(missing) else { return nil }
         let options = arguments.filter { $0.hasPrefix("--") }

@@ -61,7 +61,7 @@ private struct ControllersAddCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .changeControllers(.add(controllers), reason: reason.reason) }
+    var request: OperatorCommand { .changeControllers(.add(controllers), reason: reason.reason) }
 }
 
 /// `holdfast controllers remove`.
@@ -83,7 +83,7 @@ private struct ControllersRemoveCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .changeControllers(.remove(controllers), reason: reason.reason) }
+    var request: OperatorCommand { .changeControllers(.remove(controllers), reason: reason.reason) }
 }
 
 /// `holdfast controllers replace`.
@@ -106,7 +106,7 @@ private struct ControllersReplaceCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .changeControllers(.replace(old, with: new), reason: reason.reason) }
+    var request: OperatorCommand { .changeControllers(.replace(old, with: new), reason: reason.reason) }
 }
 
 /// `holdfast controllers cancel`.
@@ -124,10 +124,10 @@ private struct ControllersCancelCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .changeControllers(.cancel, reason: reason.reason) }
+    var request: OperatorCommand { .changeControllers(.cancel, reason: reason.reason) }
 }
 
-/// The controllers as lines.
+/// Renders controllers as text.
 private enum ControllersText {
     static func lines(_ view: ControllersView) -> [StyledText] {
         var table = Table("CONTROLLER", "ROLE", "STATE", "VOTED TO MOVE", "OLD GRANTS")

@@ -40,7 +40,7 @@ private struct DNSAdoptCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand {
+    var request: OperatorCommand {
         .adoptDNS(
             application: application,
             group: group,

@@ -87,14 +87,14 @@ private struct DrillRunCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .drill(drill, application: application, reason: reason) }
+    var request: OperatorCommand { .drill(drill, application: application, reason: reason) }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
-        let answer = try await cluster.send(order)
+        let answer = try await cluster.send(request)
         if case .move(let move) = answer.body {
             guard follow else { return try output.confirm(answer, in: environment) }
-            try await output.follow(move, orderedAs: .switchover, answer, from: cluster, in: environment)
+            try await output.follow(move, requestedAs: .switchover, answer, from: cluster, in: environment)
             guard output.output == .text else { return }
             return environment.print(StyledText("it moves back by itself; see holdfast drill list", .faint))
         }

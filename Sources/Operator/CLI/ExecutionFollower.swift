@@ -9,7 +9,7 @@ struct ExecutionFollower {
     private let isSilent: Bool
     private let environment: CommandEnvironment
 
-    /// Prepares to follow; if `isSilent`, nothing is printed on the way.
+    /// If `isSilent`, no progress is printed.
     init(_ cluster: Cluster, isSilent: Bool, in environment: CommandEnvironment) {
         self.cluster = cluster
         self.isSilent = isSilent
@@ -18,26 +18,26 @@ struct ExecutionFollower {
 
     /// - Parameters:
     ///   - id: the execution.
-    ///   - isUnderWay: whether it may have begun long ago: what finished steps printed is left out.
+    ///   - isUnderWay: whether it may have started long ago. The output of finished steps is then omitted.
     /// - Returns: the execution as it ended.
-    /// - Throws: when no controller answers for ``Patience/longest``; the execution goes on without being watched.
+    /// - Throws: when no controller responds for ``OutageTolerance/longest``. The execution continues unwatched.
     func follow(_ id: ExecutionID, isUnderWay: Bool = false) async throws(CommandFailure) -> ExecutionView {
         var (log, block) = (FollowLog(isUnderWay: isUnderWay), LiveBlock(environment))
-        var patience = Patience(environment)
+        var tolerance = OutageTolerance(environment)
         var next = 0
         while true {
             do throws(CommandFailure) {
                 let progress = try await cluster.ask(.execution(id, outputFrom: next))
-                // Another leader has only the end of the earlier output, and counts from its own beginning.
+                // A new leader has only the tail of the earlier output, and numbers it from its own start.
                 next = progress.nextOutput
-                patience.reset()
+                tolerance.reset()
                 let view = progress.view
                 let lines = log.take(view, progress.output)
                 guard view.state != .ended else { return end(view, lines, &block) }
                 if !isSilent { block.show(ExecutionText.lines(view), below: lines) }
             } catch {
                 block.clear()
-                try patience.bear(error, isSilent: isSilent)
+                try tolerance.tolerate(error, isSilent: isSilent)
             }
             do throws(CommandFailure) {
                 try await environment.wait(Self.pause)
@@ -48,9 +48,9 @@ struct ExecutionFollower {
         }
     }
 
-    /// Follows an execution until it ends, and shows programs how.
+    /// Follows an execution until it ends, and prints the result as JSON if that was requested.
     ///
-    /// - Throws: also where it has failed.
+    /// - Throws: also if the execution failed.
     func report(_ id: ExecutionID, isUnderWay: Bool = false) async throws(CommandFailure) {
         let view = try await follow(id, isUnderWay: isUnderWay)
         if isSilent { environment.terminal.write(try JSONText.text(of: view) + "\n") }
@@ -70,9 +70,9 @@ struct ExecutionFollower {
     private static let pause = Duration.milliseconds(250)
 }
 
-/// Lines at the bottom of a terminal that are redrawn in place, while what is printed scrolls away above them.
+/// Lines at the bottom of a terminal that are redrawn in place while other output scrolls above them.
 ///
-/// In a pipe there is no such place: only what is printed appears.
+/// In a pipe, only the scrolling output appears.
 private struct LiveBlock {
     private let environment: CommandEnvironment
     private var height = 0
@@ -83,7 +83,7 @@ private struct LiveBlock {
     mutating func show(_ block: [StyledText], below lines: [StyledText]) {
         guard environment.terminal.isInteractive else { return environment.print(lines) }
         let size = environment.terminal.size
-        // A block that does not fit could not be found again.
+        // The cursor could not return to the top of a block that is taller than the screen.
         let visible = block.suffix(max(0, size.rows - 1)).map { $0.clipped(to: size.columns) }
         let text = (lines + visible).map { $0.rendered(inColour: environment.isOutputColoured) + "\n" }.joined()
         environment.terminal.write(eraser + text)

@@ -101,7 +101,7 @@ private struct ExecutionsAbortCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .abort(execution, reason: reason.reason) }
+    var request: OperatorCommand { .abort(execution, reason: reason.reason) }
 }
 
 /// `holdfast executions retry`.
@@ -121,7 +121,7 @@ private struct ExecutionsRetryCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .retry(execution, step: step, reason: reason.reason) }
+    var request: OperatorCommand { .retry(execution, step: step, reason: reason.reason) }
 }
 
 /// `holdfast executions skip`.
@@ -141,5 +141,5 @@ private struct ExecutionsSkipCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .skip(execution, step: step, reason: reason.reason) }
+    var request: OperatorCommand { .skip(execution, step: step, reason: reason.reason) }
 }

@@ -24,7 +24,7 @@ struct FreezeCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand {
+    var request: OperatorCommand {
         .freeze(
             application: application,
             reason: reason.reason,
@@ -49,5 +49,5 @@ struct UnfreezeCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .unfreeze(application: application, reason: reason.reason) }
+    var request: OperatorCommand { .unfreeze(application: application, reason: reason.reason) }
 }

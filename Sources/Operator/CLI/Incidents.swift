@@ -75,7 +75,7 @@ private struct IncidentsAckCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .acknowledge(incident) }
+    var request: OperatorCommand { .acknowledge(incident) }
 }
 
 /// `holdfast incidents note`.
@@ -93,7 +93,7 @@ private struct IncidentsNoteCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .note(incident, text: text) }
+    var request: OperatorCommand { .note(incident, text: text) }
 }
 
 /// `holdfast incidents hand-over`.
@@ -111,7 +111,7 @@ private struct IncidentsHandOverCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .handOver(incident, to: person) }
+    var request: OperatorCommand { .handOver(incident, to: person) }
 }
 
 /// `holdfast incidents resolve`.
@@ -130,5 +130,5 @@ private struct IncidentsResolveCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .resolve(incident, reason: reason.reason) }
+    var request: OperatorCommand { .resolve(incident, reason: reason.reason) }
 }

@@ -45,17 +45,17 @@ private struct JournalTailCommand: RunnableCommand {
             let records = Array(try await cluster.lastRecords(max(1, count)).suffix(count))
             return try output.show(records, in: environment, as: JournalText.lines(records, environment.times))
         }
-        // The records after an outage are the most interesting ones, so it never gives up.
-        var patience = Patience(environment, longest: nil)
+        // The records after an outage matter most, so this never gives up.
+        var tolerance = OutageTolerance(environment, longest: nil)
         var last: JournalPosition?
         while !Task.isCancelled {
             do throws(CommandFailure) {
                 let records = try await next(after: last, of: cluster)
-                patience.end()
+                tolerance.end()
                 try show(last == nil ? records.suffix(count) : records, in: environment)
                 last = records.last?.position ?? last ?? 0
             } catch {
-                try patience.bear(error, isSilent: false)
+                try tolerance.tolerate(error, isSilent: false)
             }
             // It runs until it is stopped.
             guard (try? await environment.wait(Self.pause)) != nil else { return }
@@ -68,7 +68,7 @@ private struct JournalTailCommand: RunnableCommand {
         return try await cluster.ask(.journal(after: last, limit: Self.recordsAtOnce))
     }
 
-    /// While it follows, one JSON object a record: a list would have no end.
+    /// With `--follow`, prints one JSON object per record, because an array would never be closed.
     private func show(_ records: [JournalRecord], in environment: CommandEnvironment) throws(CommandFailure) {
         switch output.output {
         case .text: environment.print(JournalText.lines(records, environment.times))
@@ -81,7 +81,7 @@ private struct JournalTailCommand: RunnableCommand {
     private static let recordsAtOnce = 500
 }
 
-/// Records of the journal as lines.
+/// Renders records of the journal as text.
 private enum JournalText {
     static func lines(_ records: [JournalRecord], _ times: TimeText) -> [StyledText] {
         records.map { record in
@@ -94,8 +94,8 @@ private enum JournalText {
 extension Cluster {
     /// The last records of the journal, oldest first.
     ///
-    /// A controller only tells what follows a position. Positions have no gaps, so the end is found by doubling and
-    /// halving: some 2 log₂ n questions.
+    /// A controller only returns records after a given position. Positions have no gaps, so an exponential and then a
+    /// binary search find the end in about 2 log₂ n queries.
     func lastRecords(_ count: Int) async throws(CommandFailure) -> [JournalRecord] {
         var before: UInt64 = 0
         var beyond: UInt64 = 1
@@ -104,10 +104,10 @@ extension Cluster {
             let middle = before + (beyond - before) / 2
             if try await hasRecord(after: middle) { before = middle } else { beyond = middle }
         }
-        // The last record is the one after `before`, unless more have come meanwhile: those are part of the answer.
+        // The last record is the one after `before`, unless more were appended meanwhile. Those are included.
         let wanted = UInt64(count)
         let start = before + 1 > wanted ? before + 1 - wanted : 0
-        let records = try await ask(.journal(after: JournalPosition(start), limit: count + Self.lateComers))
+        let records = try await ask(.journal(after: JournalPosition(start), limit: count + Self.appendMargin))
         return records.suffix(count)
     }
 
@@ -115,8 +115,8 @@ extension Cluster {
         try await !ask(.journal(after: JournalPosition(position), limit: 1)).isEmpty
     }
 
-    /// How many records may come while the end is looked for.
-    private static let lateComers = 100
+    /// How many records may be appended during the search.
+    private static let appendMargin = 100
 }
 
 /// `holdfast journal verify`: works on a stopped controller's directory.

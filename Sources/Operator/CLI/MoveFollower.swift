@@ -17,16 +17,16 @@ struct MoveFollower {
 
     /// - Returns: the execution as it ended; `nil` if the epoch has moved and no runbook runs.
     /// - Throws: when the move does not happen, with the reason.
-    func follow(_ move: MoveView, orderedAs kind: MoveRequest.Kind) async throws(CommandFailure) -> ExecutionView? {
+    func follow(_ move: MoveView, requestedAs kind: MoveRequest.Kind) async throws(CommandFailure) -> ExecutionView? {
         if let preparation = move.preparation { try await finish(preparation, of: move, kind) }
-        var patience = Patience(environment)
-        var told: StyledText?
+        var tolerance = OutageTolerance(environment)
+        var lastPrinted: StyledText?
         var committedAt: Instant?
         while true {
             do throws(CommandFailure) {
                 let stage = MoveStage(of: move, in: try await cluster.answerAndFailure(to: .status).view)
-                patience.reset()
-                if let line = stage.line, line != told { tell(line, &told) }
+                tolerance.reset()
+                if let line = stage.line, line != lastPrinted { report(line, &lastPrinted) }
                 switch stage {
                 case .running(let id): return try await follow(id)
                 case .closed: throw await refusal(of: move)
@@ -38,7 +38,7 @@ struct MoveFollower {
                 case .proposed, .unknown: break
                 }
             } catch {
-                try patience.bear(error, isSilent: isSilent)
+                try tolerance.tolerate(error, isSilent: isSilent)
             }
             try await pause(move)
         }
@@ -52,7 +52,7 @@ struct MoveFollower {
     ) async throws(CommandFailure) {
         let execution = try await follow(preparation)
         guard !execution.isGood else { return }
-        // Nothing else stops a preparation of which every step is done.
+        // Only a denied gate aborts a preparation whose steps have all succeeded.
         let isDenied = execution.outcome == .aborted && execution.steps.allSatisfy(\.state.isGood)
         let next = "holdfast \(kind.rawValue) \(move.application) --to \(execution.target) --reason …"
         throw CommandFailure(
@@ -65,8 +65,8 @@ struct MoveFollower {
         )
     }
 
-    private func tell(_ line: StyledText, _ told: inout StyledText?) {
-        told = line
+    private func report(_ line: StyledText, _ lastPrinted: inout StyledText?) {
+        lastPrinted = line
         if !isSilent { environment.print(line) }
     }
 
@@ -74,12 +74,12 @@ struct MoveFollower {
         try await ExecutionFollower(cluster, isSilent: isSilent, in: environment).follow(id)
     }
 
-    /// The runbook may have ended between two looks.
+    /// The runbook may have ended between two polls.
     private func execution(of move: MoveView, _ epoch: Epoch) async throws(CommandFailure) -> ExecutionID? {
         try await cluster.ask(.executions).last { $0.application == move.application && $0.epoch == epoch }?.id
     }
 
-    /// Why the proposal was closed stands in the journal.
+    /// The journal records why the proposal was closed.
     private func refusal(of move: MoveView) async -> CommandFailure {
         let records = (try? await cluster.lastRecords(Self.recordsToSearch)) ?? []
         let opened = records.reversed().lazy.compactMap { record -> ProposalNumber? in
@@ -106,14 +106,15 @@ struct MoveFollower {
     }
 
     private static let pause = Duration.milliseconds(250)
-    /// The leader starts the runbook with the commit. If there is none after the time of an election, none will come.
+    /// The leader starts the runbook together with the commit. If none has appeared after the duration of an election,
+    /// none will.
     private static let longestStart = Duration.seconds(10)
     private static let recordsToSearch = 100
 }
 
-/// How far an ordered move is, as the cluster's status tells.
+/// The progress of a requested move, derived from the cluster's status.
 private enum MoveStage: Hashable, Sendable {
-    /// The proposal stands: controllers vote as soon as no guardian can write any more.
+    /// The proposal is open. Controllers vote as soon as no lease holder can write any more.
     case proposed(Proposal)
     /// The epoch has moved; its runbook is not open, either not yet or not any more.
     case committed(Epoch)
@@ -153,7 +154,8 @@ private enum MoveStage: Hashable, Sendable {
 }
 
 extension Proposal {
-    /// Whether the move is proposed by it. The number of one that follows a preparation was not known when the move was ordered.
+    /// Whether this is the move's proposal. A proposal that follows a preparation had no number yet when the move was
+    /// requested.
     fileprivate func isOf(_ move: MoveView) -> Bool {
         number == move.proposal || preparation != nil && preparation == move.preparation
     }

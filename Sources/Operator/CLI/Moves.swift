@@ -12,7 +12,7 @@ protocol MoveCommand: RunnableCommand, OperatorCommandSource {
 
 extension MoveCommand {
     var output: OutputOptions { options.output }
-    var order: OperatorCommand { .move(move) }
+    var request: OperatorCommand { .move(move) }
 
     var move: MoveRequest {
         MoveRequest(
@@ -94,7 +94,7 @@ struct FailbackCommand: MoveCommand {
     static let kind = MoveRequest.Kind.failback
 }
 
-/// What every move needs, and how it goes on after it was ordered.
+/// The options that all moves share, and the logic that submits and follows a move.
 struct MoveOptions: ParsableArguments {
     @Argument(help: "The application, as in its plan.") var application: ApplicationID
 
@@ -126,29 +126,29 @@ struct MoveOptions: ParsableArguments {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    /// A region alone could be the one to leave, or the one to go to.
+    /// A bare region name is ambiguous: it could be the source or the target.
     func validate() throws {
         guard let first = others.first else { return }
         throw ValidationError("\(first) is one word too many; write --to REGION for the region to move to")
     }
 
-    func run(_ order: MoveRequest, in environment: CommandEnvironment) async throws(CommandFailure) {
+    func run(_ request: MoveRequest, in environment: CommandEnvironment) async throws(CommandFailure) {
         let cluster = try connection.cluster(in: environment)
-        let answer = try await send(order, to: cluster, in: environment)
+        let answer = try await send(request, to: cluster, in: environment)
         guard case .move(let move) = answer.body else { throw .otherVersion }
         if output.output == .text { environment.print(MoveText.lines(move)) }
         guard follow, !dryRun else { return try output.confirm(answer, in: environment) }
-        try await output.follow(move, orderedAs: order.kind, answer, from: cluster, in: environment)
+        try await output.follow(move, requestedAs: request.kind, answer, from: cluster, in: environment)
     }
 
-    /// A denied move shows what it would have been: the denials are the answer.
+    /// A denied move is still printed, because its denials explain the refusal.
     private func send(
-        _ order: MoveRequest,
+        _ request: MoveRequest,
         to cluster: Cluster,
         in environment: CommandEnvironment
     ) async throws(CommandFailure) -> OperatorAnswer {
         do throws(CommandFailure) {
-            return try await cluster.send(.move(order))
+            return try await cluster.send(.move(request))
         } catch {
             guard output.output == .text, case .move(let move) = error.view, !move.denials.isEmpty else { throw error }
             environment.print(MoveText.lines(move))
@@ -158,17 +158,17 @@ struct MoveOptions: ParsableArguments {
 }
 
 extension OutputOptions {
-    /// Shows a move that has begun until it ends, and throws if it did not go well.
+    /// Follows a started move until it ends, and throws if it failed.
     func follow(
         _ move: MoveView,
-        orderedAs kind: MoveRequest.Kind,
+        requestedAs kind: MoveRequest.Kind,
         _ answer: OperatorAnswer,
         from cluster: Cluster,
         in environment: CommandEnvironment
     ) async throws(CommandFailure) {
         if output == .text { environment.print(StyledText(answer.message)) }
         let follower = MoveFollower(cluster, isSilent: output == .json, in: environment)
-        let execution = try await follower.follow(move, orderedAs: kind)
+        let execution = try await follower.follow(move, requestedAs: kind)
         if let execution, !execution.isGood {
             throw CommandFailure(
                 .failed,
@@ -199,7 +199,7 @@ struct ApproveCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .answer(question, isApproved: true, reason: reason) }
+    var request: OperatorCommand { .answer(question, isApproved: true, reason: reason) }
 }
 
 /// `holdfast reject`.
@@ -218,7 +218,7 @@ struct RejectCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .answer(question, isApproved: false, reason: reason) }
+    var request: OperatorCommand { .answer(question, isApproved: false, reason: reason) }
 }
 
 /// `holdfast declare`.
@@ -241,5 +241,5 @@ struct DeclareCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .declare(application: application, active: active, reason: reason.reason) }
+    var request: OperatorCommand { .declare(application: application, active: active, reason: reason.reason) }
 }

@@ -31,7 +31,7 @@ private struct NotifyTestCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .testChannel(channel, application: application) }
+    var request: OperatorCommand { .testChannel(channel, application: application) }
 }
 
 /// `holdfast notify preview`: works without a controller.

@@ -36,7 +36,7 @@ struct ObjectivesCommand: RunnableCommand {
     }
 }
 
-/// How an application has kept its objectives, as lines.
+/// Renders an application's history against its objectives.
 private enum ObjectivesHistoryText {
     static func lines(_ view: ObjectivesHistoryView, _ times: TimeText) -> [StyledText] {
         exposure(view) + [StyledText()] + recoveries(view, times)
@@ -111,15 +111,15 @@ extension ExposureDay.Hour {
     }
 }
 
-/// A duration as a bar beside others.
+/// Draws durations as bars on a common scale.
 private struct Bar {
-    /// The longest that can be drawn.
+    /// The duration of a full bar.
     let whole: Duration
 
     private static let width: Int64 = 12
     private static let parts = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"]
 
-    /// The bar and the duration; what is there at all can be seen.
+    /// The bar and its label. Any non-zero duration is visible.
     func text(_ duration: Duration, _ ink: Ink) -> StyledText {
         let (length, whole) = (max(duration.wholeMilliseconds, 0), max(self.whole.wholeMilliseconds, 1))
         let eighths = min(max(length * Self.width * 8 / whole, length > 0 ? 1 : 0), Self.width * 8)

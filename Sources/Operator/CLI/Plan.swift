@@ -48,7 +48,7 @@ private struct PlanKindsCommand: RunnableCommand {
     }
 }
 
-/// What can stand after `uses:` in a plan.
+/// A valid value of `uses:` in a plan.
 private struct KindView: Encodable {
     struct ParameterView: Encodable {
         let name: String
@@ -82,7 +82,7 @@ private struct KindView: Encodable {
     }
 }
 
-/// What can stand after `uses:` in a plan, as lines.
+/// Renders the valid values of `uses:`.
 private enum KindText {
     static func overview(_ kinds: [KindView]) -> [StyledText] {
         var table = Table("", "USES", "MEANING")
@@ -179,26 +179,26 @@ private struct PlanCheckCommand: RunnableCommand {
         guard live, !findings.hasErrors else {
             return try findings.report(on: file, to: environment, as: output.output)
         }
-        let order = OperatorCommand.applyPlan(
+        let request = OperatorCommand.applyPlan(
             source: findings.source,
             fileName: file,
             reason: "check",
             dryRun: true,
             overrides: PlanOverride.allCases
         )
-        let answer = try await connection.cluster(in: environment).send(order)
+        let answer = try await connection.cluster(in: environment).send(request)
         guard case .planChange(let change) = answer.body else { throw .otherVersion }
         try output.show(change, in: environment, as: change.findings.map { StyledText($0) })
-        let troubles = change.findings.count { finding in Self.troubles.contains { finding.hasSuffix("[\($0)]") } }
-        guard troubles == 0 else {
-            throw CommandFailure(.failed, "\(file): \(troubles) of these would stop a step now")
+        let blockers = change.findings.count { finding in Self.blockingCodes.contains { finding.hasSuffix("[\($0)]") } }
+        guard blockers == 0 else {
+            throw CommandFailure(.failed, "\(file): \(blockers) of these would stop a step now")
         }
         guard output.output == .text else { return }
         environment.print(StyledText("agents and controllers know of nothing that would stop a step now", .good))
     }
 
-    /// What the plan itself cannot help.
-    private static let troubles = ["failing-hook", "dns-unusable", "channel-unusable"]
+    /// Findings caused by the environment rather than by the plan.
+    private static let blockingCodes = ["failing-hook", "dns-unusable", "channel-unusable"]
 }
 
 /// `holdfast plan apply`.
@@ -228,14 +228,14 @@ private struct PlanApplyCommand: RunnableCommand {
         guard !findings.hasErrors else {
             throw CommandFailure(.failed, "\(file) has errors and was not applied:\n\(findings.errors)")
         }
-        let order = OperatorCommand.applyPlan(
+        let request = OperatorCommand.applyPlan(
             source: findings.source,
             fileName: file,
             reason: reason.reason,
             dryRun: dryRun,
             overrides: overrides.isEmpty ? nil : overrides
         )
-        let answer = try await connection.cluster(in: environment).send(order)
+        let answer = try await connection.cluster(in: environment).send(request)
         if output.output == .text, case .planChange(let change) = answer.body {
             let known = Set(change.knownNotes ?? [])
             let rest = StyledText(
@@ -401,5 +401,5 @@ private struct PlanReviewCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .reviewPlan(application, reason: reason.reason) }
+    var request: OperatorCommand { .reviewPlan(application, reason: reason.reason) }
 }

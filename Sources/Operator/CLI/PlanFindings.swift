@@ -5,7 +5,7 @@ import Ports
 import Reports
 import Runbook
 
-/// What reading and linting a plan's file has found.
+/// The findings from parsing and linting a plan file.
 struct PlanFindings: Encodable {
     struct Item: Encodable {
         var severity: String
@@ -24,7 +24,7 @@ struct PlanFindings: Encodable {
     /// The plan's text as controllers get it.
     var source: String { written.source }
 
-    /// Reads a plan's file, with the files of its texts, and judges what it says if it can be read.
+    /// Reads a plan file and the text files it references, and lints the plan if it parses.
     init(file: String) throws(CommandFailure) {
         let written = WrittenPlan(text: try TextFile.read(file), fileName: file) { path throws(PortError) in
             do throws(CommandFailure) {
@@ -38,7 +38,7 @@ struct PlanFindings: Encodable {
         self.written = written
     }
 
-    /// Other findings about the plan, with their places.
+    /// Adds source locations to other findings about the plan.
     func locate(_ findings: [Finding]) -> [LocatedFinding] { written.locate(findings) }
 
     var hasErrors: Bool { plan == nil || count(.error) > 0 }
@@ -56,7 +56,7 @@ struct PlanFindings: Encodable {
 
     var lines: [StyledText] { findings.map(Self.line) }
 
-    /// The errors alone, one a line.
+    /// Only the errors, one per line.
     var errors: String {
         findings.filter { $0.finding.severity == .error }.map(\.description).joined(separator: "\n")
     }

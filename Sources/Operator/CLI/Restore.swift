@@ -32,7 +32,7 @@ struct RestoreCommand: RunnableCommand {
     @OptionGroup var output: OutputOptions
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let order = RestoreRequest(
+        let request = RestoreRequest(
             file: file,
             configuration: config,
             controllers: controllers,
@@ -42,7 +42,7 @@ struct RestoreCommand: RunnableCommand {
             at: environment.now
         )
         let report: RestoreReport
-        do throws(PortError) { report = try await environment.backups.restore(order) } catch {
+        do throws(PortError) { report = try await environment.backups.restore(request) } catch {
             throw CommandFailure(error.code == .conditionFailed ? .refused : .failed, error.message)
         }
         try output.show(report, in: environment, as: report.lines)
@@ -50,7 +50,7 @@ struct RestoreCommand: RunnableCommand {
 }
 
 extension CommandEnvironment {
-    /// The operator's name, as far as the environment tells it.
+    /// The operator's name according to the environment variables.
     fileprivate var user: OperatorName {
         let names = ["SUDO_USER", "USER", "LOGNAME"].compactMap { variables[$0] }.filter { !$0.isEmpty }
         return OperatorName(names.first ?? "root")
@@ -88,14 +88,14 @@ struct BreakGlassCommand: RunnableCommand {
     }
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        let order = BreakGlassRequest(
+        let request = BreakGlassRequest(
             configuration: config,
             operators: zip(cert, key).map { OperatorFiles(certificate: $0, key: $1) },
             reason: reason.reason,
             at: environment.now
         )
         let report: RestoreReport
-        do throws(PortError) { report = try await environment.backups.breakGlass(order) } catch {
+        do throws(PortError) { report = try await environment.backups.breakGlass(request) } catch {
             throw CommandFailure(error.code == .conditionFailed ? .refused : .failed, error.message)
         }
         try output.show(report, in: environment, as: report.lines)

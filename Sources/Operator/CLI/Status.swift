@@ -42,7 +42,7 @@ struct StatusCommand: RunnableCommand {
         if let failure { throw failure }
     }
 
-    /// Without controllers nothing pages, and the fences close by themselves.
+    /// Without controllers nobody is paged and the fences close on their own, so the output says so.
     private func answer(
         of cluster: Cluster,
         in environment: CommandEnvironment
@@ -57,7 +57,7 @@ struct StatusCommand: RunnableCommand {
     }
 }
 
-/// The state of the cluster as lines; the same for `status` and for its screen.
+/// Renders the cluster's state, for both `status` and `status --watch`.
 enum StatusText {
     static func lines(_ view: StatusView) -> [StyledText] {
         let times = TimeText(now: view.at)
@@ -134,11 +134,11 @@ enum StatusText {
             + StyledText(isUndeclared ? " · not declared since the restore; the backup says " : place, .faint)
             + StyledText((declared ?? view.activeRegion).rawValue, .strong)
             + StyledText(" · epoch \(view.epoch) · plan \(view.planVersion)", .faint) + inactive
-        let person = view.onCall.map { [StyledText("  on call: ", .faint) + StyledText($0)] } ?? []
-        return [title] + person + lastMove(view, times) + regions(view).lines(indent: 2) + trouble(view, times)
+        let onCall = view.onCall.map { [StyledText("  on call: ", .faint) + StyledText($0)] } ?? []
+        return [title] + onCall + lastMove(view, times) + regions(view).lines(indent: 2) + problems(view, times)
     }
 
-    /// For a day it is news.
+    /// Shown for one day after the move.
     private static func lastMove(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
         guard let move = view.lastMove, times.now - move.endedAt < .seconds(86_400) else { return [] }
         let why = move.kind == .automatic ? "failed over" : "moved"
@@ -162,7 +162,7 @@ enum StatusText {
     }
 
     /// Everything that is wrong or unusual about the application, one line each.
-    private static func trouble(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
+    private static func problems(_ view: ApplicationView, _ times: TimeText) -> [StyledText] {
         var lines = freeze(view.freeze, "frozen", times, indent: "  ")
         if let proposal = view.openProposal {
             let move =
@@ -225,6 +225,6 @@ enum StatusText {
 }
 
 extension Proposal {
-    /// After a restore: until then the region that is declared active takes no writes either.
+    /// True after a restore. Until those leases end, the region declared active takes no writes either.
     fileprivate var waitsForEarlierLeases: Bool { if case .declaration = cause { true } else { false } }
 }

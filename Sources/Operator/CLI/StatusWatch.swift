@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Synchronization
 
-/// Runs `status --watch`: asks, draws, and looks at keys.
+/// Runs `status --watch`: polls, draws, and handles keys.
 struct StatusWatch {
     private let cluster: Cluster
     private let environment: CommandEnvironment
@@ -34,9 +34,9 @@ struct StatusWatch {
             do throws(CommandFailure) {
                 screen.show(try await cluster.answerAndFailure(to: .status).view)
             } catch {
-                screen.show(trouble: error.message)
+                screen.show(failure: error.message)
             }
-            guard (try? await environment.wait(Self.refreshing)) != nil else { return }
+            guard (try? await environment.wait(Self.refreshInterval)) != nil else { return }
         }
     }
 
@@ -53,7 +53,7 @@ struct StatusWatch {
             let lines = screen.current.lines(environment.terminal.size)
             if lines != drawn { show(lines) }
             drawn = lines
-            guard (try? await environment.wait(Self.looking)) != nil else { return }
+            guard (try? await environment.wait(Self.inputPollInterval)) != nil else { return }
         }
     }
 
@@ -63,18 +63,18 @@ struct StatusWatch {
         environment.terminal.write("\u{1B}[H" + text.joined(separator: "\r\n") + "\u{1B}[J")
     }
 
-    private static let refreshing = Duration.seconds(1)
+    private static let refreshInterval = Duration.seconds(1)
     /// Keys must react at once.
-    private static let looking = Duration.milliseconds(50)
+    private static let inputPollInterval = Duration.milliseconds(50)
 }
 
-/// The picture that `status --watch` draws: always exactly as many lines as the screen has.
+/// One frame of `status --watch`, always exactly as tall as the screen.
 struct StatusScreen: Hashable, Sendable {
     /// The last known state; `nil` until a controller has answered.
     var view: StatusView?
-    /// Why there is no newer one.
-    var trouble: String?
-    /// The first line that is shown of what does not fit.
+    /// Why the last poll failed.
+    var failure: String?
+    /// The scroll offset.
     var firstLine = 0
 
     func lines(_ size: ScreenSize) -> [StyledText] {
@@ -92,19 +92,19 @@ struct StatusScreen: Hashable, Sendable {
     private var heading: StyledText {
         guard let view else { return StyledText("HOLDFAST", .strong) }
         let name = StyledText("HOLDFAST  ", .strong)
-        guard trouble == nil else {
+        guard failure == nil else {
             return name + StyledText("no answer; this is the last known state", .bad)
         }
-        return name + (isCalm(view) ? StyledText("all is well", .good) : StyledText("needs attention", .warning))
+        return name + (isHealthy(view) ? StyledText("all is well", .good) : StyledText("needs attention", .warning))
     }
 
-    /// Only what is known to be good is calm.
-    private func isCalm(_ view: StatusView) -> Bool {
+    /// Anything that is not known to be healthy needs attention.
+    private func isHealthy(_ view: StatusView) -> Bool {
         view.leader != nil && view.freeze == nil && view.openIncidents.isEmpty && view.questions.isEmpty
-            && view.openExecutions.isEmpty && !view.applications.isEmpty && view.applications.allSatisfy(isCalm)
+            && view.openExecutions.isEmpty && !view.applications.isEmpty && view.applications.allSatisfy(isHealthy)
     }
 
-    private func isCalm(_ application: ApplicationView) -> Bool {
+    private func isHealthy(_ application: ApplicationView) -> Bool {
         application.isActivated && application.openProposal == nil && application.freeze == nil
             && application.heldBy.isEmpty && application.briefing?.need ?? .nothing == .nothing
             && application.regions.allSatisfy { region in
@@ -115,8 +115,8 @@ struct StatusScreen: Hashable, Sendable {
     }
 
     private var body: [StyledText] {
-        let warning = trouble.map { [StyledText("! ", .bad) + StyledText($0), StyledText()] } ?? []
-        return warning + (view.map(StatusText.lines) ?? (trouble == nil ? ["asking …"] : []))
+        let warning = failure.map { [StyledText("! ", .bad) + StyledText($0), StyledText()] } ?? []
+        return warning + (view.map(StatusText.lines) ?? (failure == nil ? ["asking …"] : []))
     }
 
     private func footer(hidden: Int) -> StyledText {
@@ -128,7 +128,7 @@ struct StatusScreen: Hashable, Sendable {
     private static let cramped = 10
 }
 
-/// The picture that one task refreshes and another one draws.
+/// The frame that one task updates and another draws.
 private final class SharedScreen: Sendable {
     private let state = Mutex(StatusScreen())
 
@@ -137,22 +137,22 @@ private final class SharedScreen: Sendable {
     func show(_ view: StatusView) {
         state.withLock {
             $0.view = view
-            $0.trouble = nil
+            $0.failure = nil
         }
     }
 
-    func show(trouble: String) { state.withLock { $0.trouble = trouble } }
+    func show(failure: String) { state.withLock { $0.failure = failure } }
 
     func scroll(by lines: Int) { state.withLock { $0.firstLine = max(0, $0.firstLine + lines) } }
 }
 
-/// A key that the screen of `status --watch` obeys.
+/// A key that `status --watch` handles.
 enum ScreenKey: Hashable, Sendable {
     case quit
     case up
     case down
 
-    /// The keys in what a terminal has sent; others are passed over.
+    /// Parses terminal input, ignoring unknown keys.
     static func keys(in bytes: [UInt8]) -> [ScreenKey] {
         var keys: [ScreenKey] = []
         var rest = bytes[...]
@@ -179,6 +179,6 @@ enum ScreenKey: Hashable, Sendable {
     }
 
     private static let escape: UInt8 = 0x1B
-    /// What Ctrl-C sends while the terminal makes no signals of it.
+    /// The byte that Ctrl-C sends while the terminal does not generate signals.
     private static let endOfText: UInt8 = 0x03
 }

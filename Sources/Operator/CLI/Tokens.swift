@@ -78,14 +78,14 @@ private struct TokenAddCommand: RunnableCommand {
 
     func run(in environment: CommandEnvironment) async throws(CommandFailure) {
         let token = Token()
-        let order = OperatorCommand.addToken(
+        let request = OperatorCommand.addToken(
             name,
             digest: token.digest,
             may: role.role,
             lasts: duration.duration,
             reason: reason
         )
-        let answer = try await connection.cluster(in: environment).send(order)
+        let answer = try await connection.cluster(in: environment).send(request)
         try output.show(token.report(answer), in: environment, as: [StyledText(token.text)])
         if output.output == .text { environment.complain("note", "\(answer.message); it is not shown again", .faint) }
     }
@@ -106,5 +106,5 @@ private struct TokenRemoveCommand: MutatingCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
 
-    var order: OperatorCommand { .removeToken(name, reason: reason) }
+    var request: OperatorCommand { .removeToken(name, reason: reason) }
 }

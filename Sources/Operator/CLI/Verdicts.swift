@@ -24,7 +24,7 @@ struct ExplainCommand: RunnableCommand {
     }
 }
 
-/// Why a region is judged as it is, as lines.
+/// Renders the evidence for a region's verdict.
 private enum ExplanationText {
     static func lines(_ view: ExplanationView) -> [StyledText] {
         Array(view.judgements.map { lines($0, view.region) }.joined(separator: [StyledText()]))

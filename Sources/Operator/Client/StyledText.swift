@@ -1,7 +1,6 @@
-/// One line for people: pieces of text, each with what it means.
+/// One line of output, made of spans with semantic styles.
 ///
-/// What comes from outside (the lines of a hook, titles, reasons) cannot steer the terminal: control characters are
-/// shown, not sent.
+/// Untrusted text (hook output, titles, reasons) cannot control the terminal, because control characters are replaced.
 package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
     private struct Piece: Hashable, Sendable {
         var text: String
@@ -18,7 +17,7 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
 
     package init(stringLiteral text: String) { self.init(text) }
 
-    /// What people wrote, in the lines that it has.
+    /// Splits multi-line text into lines.
     package static func lines(of text: some StringProtocol) -> [StyledText] {
         text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { StyledText($0) }
     }
@@ -39,12 +38,12 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
         pieces.map { transform($0.text, $0.ink) }
     }
 
-    /// With spaces at the end up to a width.
+    /// Padded with trailing spaces to the given width.
     package func padded(to width: Int) -> StyledText {
         self + StyledText(String(repeating: " ", count: max(0, width - self.width)))
     }
 
-    /// At most so many characters; what is cut off ends in `…`.
+    /// Truncated to the given width, ending in `…` if anything was cut.
     package func clipped(to width: Int) -> StyledText {
         guard self.width > width else { return self }
         var clipped = StyledText()
@@ -56,7 +55,7 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
         return width > 0 ? clipped + StyledText("…", .faint) : StyledText()
     }
 
-    /// In lines of at most so many characters, as far as the spaces within its pieces allow that.
+    /// Wrapped to the given width, as far as the spaces within its spans allow.
     func wrapped(to width: Int) -> [StyledText] {
         var (lines, line) = ([StyledText](), StyledText())
         for piece in pieces {
@@ -72,7 +71,7 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
         return lines + [line]
     }
 
-    /// The text as it is written, without a line end.
+    /// The terminal output, without a line terminator.
     package func rendered(inColour: Bool) -> String {
         guard inColour else { return plain }
         return pieces.map { piece in
@@ -81,7 +80,7 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
         }.joined()
     }
 
-    /// C0 and C1 control characters and DEL become `�`, but a tab and the end of a line a space.
+    /// Replaces C0 and C1 control characters and DEL with `�`, and tabs and newlines with a space.
     private static func visible(_ text: some StringProtocol) -> String {
         let isHarmless = text.unicodeScalars.allSatisfy { !isControl($0) }
         guard !isHarmless else { return String(text) }
@@ -92,7 +91,7 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
         return String(visible)
     }
 
-    /// Also those that turn the direction of what follows, and so make a line read as another (Unicode, UAX 9).
+    /// Includes bidirectional overrides, which can make a line read as something else (Unicode, UAX 9).
     package static func isControl(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case ..<0x20, 0x7F...0x9F, 0x202A...0x202E, 0x2066...0x2069: true
@@ -102,7 +101,7 @@ package struct StyledText: Hashable, Sendable, ExpressibleByStringLiteral {
 }
 
 extension Sequence<StyledText> {
-    /// The texts with something between each two.
+    /// The texts joined by a separator.
     package func joined(_ separator: StyledText) -> StyledText {
         var joined = StyledText()
         for (index, text) in enumerated() { joined += index == 0 ? text : separator + text }
@@ -110,7 +109,7 @@ extension Sequence<StyledText> {
     }
 }
 
-/// What a piece of text means to the reader, shown as a colour on a terminal and not at all in a pipe.
+/// The semantic style of a span: a colour on a terminal, and nothing in a pipe.
 package enum Ink: Hashable, Sendable, CaseIterable {
     case plain
     case strong
@@ -153,7 +152,7 @@ package struct Table {
     ///
     /// - Parameters:
     ///   - indent: how far to the right it begins.
-    ///   - columns: what all should fit into; for that the last column is broken between its words.
+    ///   - columns: the width to fit into, by word-wrapping the last column.
     /// - Returns: its lines.
     package func lines(indent: Int = 0, within columns: Int? = nil) -> [StyledText] {
         let all = [headings.map { [StyledText($0, .faint)] }] + rows
@@ -174,6 +173,6 @@ package struct Table {
         }
     }
 
-    /// A last column with less would be hard to read.
+    /// A narrower last column would be hard to read.
     private static let narrowest = 30
 }

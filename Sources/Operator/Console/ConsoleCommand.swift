@@ -37,19 +37,19 @@ package struct ConsoleCommand<Root: ParsableCommand>: RunnableCommand {
         } catch {
             throw CommandFailure(.failed, error.message)
         }
-        let address = await console.entrance.invite(at: listening)
+        let address = await console.auth.invite(at: listening)
         try output.show(["address": address], in: environment, as: Self.lines(address, listening, environment))
         await console.poller.keepUp(isExpected: true)
         if open { environment.desktop.open(address) }
         var entered = 0
         while (try? await environment.wait(.milliseconds(200))) != nil {
-            let count = await console.entrance.entered
+            let count = await console.auth.entered
             if count > entered, output.output == .text { environment.print(StyledText("a browser has signed in")) }
             entered = count
             let isInviting = if case .complete = environment.terminal.typedLine() { true } else { false }
             await console.poller.keepUp(isExpected: isInviting)
             guard isInviting else { continue }
-            let next = await console.entrance.invite(at: listening)
+            let next = await console.auth.invite(at: listening)
             try output.show(["address": next], in: environment, as: [StyledText(next, .accent)])
         }
     }

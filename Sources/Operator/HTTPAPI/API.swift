@@ -4,9 +4,9 @@ import Foundation
 import OperatorAPI
 import Ports
 
-/// Answers programs: finds the route, reads the request, and passes it to the controllers in the name of its token.
+/// The HTTP API. It routes and parses a request, and forwards it to the controllers with the caller's token.
 ///
-/// It decides nothing about rights, and remembers nothing that matters: any number of them may serve one cluster.
+/// It makes no authorization decisions and keeps no essential state, so any number of instances may serve one cluster.
 package final class API: Sendable {
     private let cluster: Cluster
     private let environment: CommandEnvironment
@@ -40,14 +40,14 @@ package final class API: Sendable {
         let key = work.command.takesKey ? try Self.key(in: request) : nil
         let delay = await throttle.delay(for: token, from: request.peer)
         if delay > .zero { try? await environment.wait(delay) }
-        let deadline = environment.time.now.instant + RequestForwarder.patience
-        let visitor = Route.Visitor(
+        let deadline = environment.time.now.instant + RequestForwarder.retryWindow
+        let caller = Route.Caller(
             cluster: Cluster(cluster, for: Cluster.Program(token: token.text, key: key, deadline: deadline)),
             headers: request.headers,
             environment: environment,
             forwarder: forwarder
         )
-        var reply = await forwarder.deliver(work, for: visitor, until: deadline)
+        var reply = await forwarder.deliver(work, for: caller, until: deadline)
         await throttle.note(reply.status, for: token, from: request.peer)
         reply.headers["idempotency-key"] = key
         return try streams.counting(reply)
@@ -66,16 +66,16 @@ package final class API: Sendable {
     }
 
     private static func token(in request: PageRequest) throws(Problem) -> Token {
-        let words = request.headers["authorization", default: ""].split(separator: " ")
-        guard words.count == 2, words[0].lowercased() == "bearer", let token = Token(words[1]) else {
+        let parts = request.headers["authorization", default: ""].split(separator: " ")
+        guard parts.count == 2, parts[0].lowercased() == "bearer", let token = Token(parts[1]) else {
             let remedy = "to get one: holdfast token add NAME --may look --for 90d"
-            let lack = words.isEmpty ? "no token was sent" : "what was sent is no token"
+            let lack = parts.isEmpty ? "no token was sent" : "what was sent is no token"
             throw Problem(.signIn, "\(lack): send the header Authorization: Bearer holdfast_…; \(remedy)")
         }
         return token
     }
 
-    /// Without one of the caller it makes one, so that it can try again by itself.
+    /// Generates an idempotency key if the caller sent none, so that the server itself can retry safely.
     private static func key(in request: PageRequest) throws(Problem) -> String {
         guard let key = request.headers["idempotency-key"] else { return String(RandomSecret.make().prefix(32)) }
         guard key.wholeMatch(of: /[!-~]{1,255}/) != nil else {
@@ -84,7 +84,7 @@ package final class API: Sendable {
         return key
     }
 
-    /// A misspelt `dryRun` must not become a move: a field that is not known is refused.
+    /// Rejects unknown fields, because a misspelt `dryRun` must not turn into a real move.
     private static func work(of route: Route, for request: PageRequest) throws(Problem) -> Route.Work {
         let (isPost, known) = (
             route.method == "POST", route.example.fields.map(\.about.name).filter { !route.hasInPath($0) }
@@ -113,7 +113,7 @@ package final class API: Sendable {
         guard request.headers["content-type"]?.lowercased().hasPrefix("application/json") == true else {
             throw Problem(.mediaType, "send the body with Content-Type: application/json")
         }
-        guard JSON.hasFewValues(request.body),
+        guard JSON.isWithinValueLimit(request.body),
             let fields = try? JSONDecoder().decode([String: JSON].self, from: Data(request.body))
         else {
             throw Problem(.usage, #"the body must be one JSON object, such as {"reason": "INC-7"}"#)
@@ -123,7 +123,7 @@ package final class API: Sendable {
 }
 
 extension PageReply {
-    /// The answer to a request that the web server has refused.
+    /// The response to a request that the web server rejected.
     package init(refusing fault: RequestFault) {
         let kind: Problem.Kind =
             switch fault {
@@ -134,7 +134,7 @@ extension PageReply {
         self = Problem(kind, fault.description).reply.inert
     }
 
-    /// The same, of which a browser runs nothing.
+    /// The reply with headers that keep a browser from executing any of its content.
     fileprivate var inert: PageReply {
         var reply = self
         reply.headers["content-security-policy"] = "default-src 'none'; frame-ancestors 'none'; sandbox"
@@ -144,6 +144,6 @@ extension PageReply {
 }
 
 extension OperatorCommand {
-    /// A test of a channel leaves no record in which its key could stand.
+    /// A channel test writes no journal record that could store an idempotency key.
     var takesKey: Bool { if case .testChannel = self { false } else { !isQuestion } }
 }

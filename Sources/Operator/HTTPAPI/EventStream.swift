@@ -4,7 +4,8 @@ import OperatorAPI
 import Reports
 import Synchronization
 
-/// The journal as server-sent events. A record's id is its position, so a reader goes on where it was, at any server and any leader.
+/// The journal as server-sent events. An event's id is its journal position, so a client can resume at any server and
+/// under any leader.
 actor EventStream {
     static let route = Route(
         method: "GET",
@@ -18,9 +19,9 @@ actor EventStream {
         output: .events
     ) { input throws(CommandFailure) in
         let after = try input.maybe(afterField)
-        return Route.Work(command: .controllers) { visitor throws(CommandFailure) in
-            let position = try await start(at: after.map { JournalPosition(UInt64($0)) }, of: visitor.cluster)
-            let stream = EventStream(after: position, for: visitor)
+        return Route.Work(command: .controllers) { caller throws(CommandFailure) in
+            let position = try await start(at: after.map { JournalPosition(UInt64($0)) }, of: caller.cluster)
+            let stream = EventStream(after: position, for: caller)
             let first = "retry: 2000\nid: \(position)\n" + beat(at: position)
             return PageReply(status: 200, type: "text/event-stream", headers: ["x-accel-buffering": "no"], body: first)
             {
@@ -34,7 +35,7 @@ actor EventStream {
         "The last position that you have; by default the present end."
     )
 
-    /// Puts `Last-Event-ID` in the place of the field `after`, whose rules it has to keep too.
+    /// Substitutes `Last-Event-ID` for the field `after`, and validates it by the same rules.
     static func resume(_ fields: inout [String: String], by headers: [String: String]) throws(Problem) {
         guard let id = headers["last-event-id"], !id.isEmpty else { return }
         guard Int(id).flatMap({ afterField.read(.integer($0)) }) != nil else {
@@ -43,49 +44,51 @@ actor EventStream {
         fields[afterField.about.name] = id
     }
 
-    private let visitor: Route.Visitor
+    private let caller: Route.Caller
     private var position: JournalPosition
     private var isBehind = true
     private var isOver = false
 
-    private init(after position: JournalPosition, for visitor: Route.Visitor) {
-        (self.position, self.visitor) = (position, visitor)
+    private init(after position: JournalPosition, for caller: Route.Caller) {
+        (self.position, self.caller) = (position, caller)
     }
 
-    /// A reader beyond the end would hear nothing for long, and then miss records.
-    private static func start(at told: JournalPosition?, of cluster: Cluster) async throws(CommandFailure)
+    /// Rejects a position beyond the end: the client would receive nothing for a long time, and then miss records.
+    private static func start(at requested: JournalPosition?, of cluster: Cluster) async throws(CommandFailure)
         -> JournalPosition
     {
         let end = try await cluster.ask(.controllers).position
-        guard let told else { return end }
-        if told > end, try await cluster.ask(.journal(after: JournalPosition(told.rawValue - 1), limit: 1)).isEmpty {
+        guard let requested else { return end }
+        if requested > end,
+            try await cluster.ask(.journal(after: JournalPosition(requested.rawValue - 1), limit: 1)).isEmpty
+        {
             throw CommandFailure(
                 .usage,
-                "the journal ends at \(end), before \(told); if the controllers were restored, begin without a position"
+                "the journal ends at \(end), before \(requested); if the controllers were restored, begin without a position"
             )
         }
-        return told
+        return requested
     }
 
-    /// Each look shows the token again, so that one that has ended gets no more.
+    /// Every poll presents the token again, so an expired or removed token stops receiving events.
     private func next() async -> String? {
         guard !isOver else { return nil }
-        if !isBehind { try? await visitor.environment.wait(Self.period) }
+        if !isBehind { try? await caller.environment.wait(Self.period) }
         isBehind = false
         do throws(CommandFailure) {
-            let records = try await visitor.forwarder.ask(
-                .journal(after: position, limit: Self.mostAtOnce),
-                of: visitor.cluster
+            let records = try await caller.forwarder.ask(
+                .journal(after: position, limit: Self.batchSize),
+                of: caller.cluster
             )
             guard let last = records.last else { return Self.beat(at: position) }
             var text = ""
             for record in records {
                 text += "id: \(record.position)\n" + Self.event("record", try JSONText.line(of: record))
             }
-            (position, isBehind) = (last.position, records.count == Self.mostAtOnce)
+            (position, isBehind) = (last.position, records.count == Self.batchSize)
             return text + Self.event("changed", try JSONText.line(of: records.flatMap(\.event.paths).unique))
         } catch {
-            // Only an outage passes by itself. A token that has ended, or this server's revoked certificate, does not.
+            // Only an outage is transient. An expired token, or this server's revoked certificate, is permanent.
             isOver = Problem(error, of: .controllers).kind != .noQuorum
             return Self.event("trouble", (try? JSONText.line(of: ["detail": error.message])) ?? "{}")
         }
@@ -95,11 +98,11 @@ actor EventStream {
     private static func event(_ name: String, _ line: String) -> String { "event: \(name)\ndata: \(line)\n\n" }
 
     private static let period = Duration.seconds(1)
-    private static let mostAtOnce = 100
+    private static let batchSize = 100
 }
 
 extension JournalEvent {
-    /// Where the API may answer something else after it.
+    /// The API paths whose responses this event may change.
     fileprivate var paths: [String] {
         let list: [String] =
             switch self {
@@ -122,34 +125,36 @@ extension JournalEvent {
     }
 }
 
-/// How many streams are open. Each asks the controllers once a second.
+/// Limits the number of open streams, each of which polls the controllers once a second.
 final class StreamCount: Sendable {
     private let open = Mutex(0)
 
-    /// Holds its place until the server lets go of the stream.
-    private final class Place: Sendable {
+    /// Occupies a slot until the server releases the stream.
+    private final class Slot: Sendable {
         let count: StreamCount
 
         init(in count: StreamCount) { self.count = count }
         deinit { count.open.withLock { $0 -= 1 } }
     }
 
-    /// The same reply; a stream only if there is room for it.
+    /// Passes the reply through, but rejects a stream when no slot is free.
     func counting(_ reply: PageReply) throws(Problem) -> PageReply {
         guard let more = reply.more else { return reply }
-        let (number, place) = (
+        let (number, slot) = (
             open.withLock {
                 $0 += 1; return $0
-            }, Place(in: self)
+            }, Slot(in: self)
         )
-        guard number <= Self.most else { throw Problem(.tooMany, "\(Self.most) streams are open already: close one") }
+        guard number <= Self.maxStreams else {
+            throw Problem(.tooMany, "\(Self.maxStreams) streams are open already: close one")
+        }
         var reply = reply
         reply.more = {
-            defer { withExtendedLifetime(place) {} }
+            defer { withExtendedLifetime(slot) {} }
             return await more()
         }
         return reply
     }
 
-    private static let most = 32
+    private static let maxStreams = 32
 }

@@ -3,24 +3,24 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// A value that a request can have, with the rules that both the API and its description go by.
+/// A request field, with the rules that drive both validation and the OpenAPI document.
 struct Field<Value>: Sendable {
     let about: FieldDescription
-    /// `nil` for what breaks the rules.
+    /// Returns `nil` for an invalid value.
     let read: @Sendable (JSON) -> Value?
 }
 
 struct FieldDescription: Sendable {
     var name: String
     var meaning: String
-    /// The end of "… must be".
+    /// Completes the error message "… must be".
     var rule: String
     var schema: JSON
     var example: JSON
 }
 
 extension Field {
-    /// A text that fits a pattern, which has to mean the same in Swift and in JSON Schema.
+    /// A string that matches a pattern, which must mean the same in Swift and in JSON Schema.
     private init(
         _ name: String,
         _ meaning: String,
@@ -57,7 +57,7 @@ extension Field {
 }
 
 extension Field where Value == String {
-    /// What people write.
+    /// Free-form text.
     static func text(_ name: String, _ meaning: String, example: String, longest: Int = 10_000) -> Field {
         let rule = "a text of at most \(longest) characters that is not blank"
         return Field(name, meaning, rule: rule, pattern: #"[^ \t\r\n]"#, length: 1...longest, example: example) { $0 }
@@ -86,7 +86,7 @@ extension Field where Value == Duration {
 }
 
 extension Field where Value == Timestamp {
-    /// Its beginning in UTC.
+    /// A date, read as midnight UTC.
     static func day(_ name: String, _ meaning: String) -> Field {
         let schema: JSON = ["type": "string", "format": "date"]
         let about = FieldDescription(
@@ -104,7 +104,7 @@ extension Field where Value == Timestamp {
 }
 
 extension Field where Value == Bool {
-    static func truth(_ name: String, _ meaning: String) -> Field {
+    static func boolean(_ name: String, _ meaning: String) -> Field {
         Field(
             about: FieldDescription(
                 name: name,
@@ -114,7 +114,7 @@ extension Field where Value == Bool {
                 example: false
             )
         ) {
-            if case .truth(let truth) = $0 { truth } else { nil }
+            if case .boolean(let boolean) = $0 { boolean } else { nil }
         }
     }
 }
@@ -133,24 +133,24 @@ extension Field where Value == Int {
 
 extension Field where Value: RawRepresentable<String> & CaseIterable & SendableMetatype {
     static func choice(_ name: String, _ meaning: String) -> Field {
-        let words = Value.allCases.map(\.rawValue)
+        let names = Value.allCases.map(\.rawValue)
         let about = FieldDescription(
             name: name,
             meaning: meaning,
-            rule: "one of \(words.joined(separator: ", "))",
-            schema: ["type": "string", "enum": .texts(words)],
-            example: .text(words.first ?? "")
+            rule: "one of \(names.joined(separator: ", "))",
+            schema: ["type": "string", "enum": .texts(names)],
+            example: .text(names.first ?? "")
         )
-        return Field(about: about) { if case .text(let word) = $0 { Value(rawValue: word) } else { nil } }
+        return Field(about: about) { if case .text(let name) = $0 { Value(rawValue: name) } else { nil } }
     }
 }
 
-/// The values of one request. Without a request it gives examples, and so learns which fields a route has.
+/// The field values of one request. Without a request it returns examples, which reveals the fields that a route reads.
 final class Input {
-    /// What was asked for, in order.
+    /// The fields read so far, in order.
     private(set) var fields: [(about: FieldDescription, isRequired: Bool)] = []
     private let values: [String: JSON]?
-    /// In a path or a query all values are texts.
+    /// The fields from the path or query, where every value is a string.
     private let texts: Set<String>
 
     init(texts: [String: String], body: [String: JSON]) {
@@ -182,6 +182,6 @@ final class Input {
 
     private static func meant(by value: JSON) -> JSON {
         guard case .text(let text) = value else { return value }
-        return Int(text).map(JSON.integer) ?? Bool(text).map(JSON.truth) ?? value
+        return Int(text).map(JSON.integer) ?? Bool(text).map(JSON.boolean) ?? value
     }
 }

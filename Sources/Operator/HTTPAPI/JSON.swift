@@ -1,7 +1,7 @@
-/// Any JSON: what a program sends, and the description of the API.
+/// An arbitrary JSON value, for request bodies and the OpenAPI document.
 enum JSON: Hashable, Sendable {
     case null
-    case truth(Bool)
+    case boolean(Bool)
     case integer(Int)
     case fraction(Double)
     case text(String)
@@ -10,14 +10,14 @@ enum JSON: Hashable, Sendable {
 
     subscript(key: String) -> JSON? { if case .object(let fields) = self { fields[key] } else { nil } }
 
-    /// An object with these fields too.
+    /// The object with these fields added.
     func adding(_ more: [String: JSON?]) -> JSON {
         guard case .object(let fields) = self else { return self }
         return .object(fields.merging(more.compactMapValues(\.self)) { $1 })
     }
 
-    /// No request has many. Decoding a million would take seconds, before anyone has looked at the token.
-    static func hasFewValues(_ bytes: [UInt8]) -> Bool {
+    /// Valid requests have few values. Decoding a million would take seconds, before the token is even checked.
+    static func isWithinValueLimit(_ bytes: [UInt8]) -> Bool {
         var (marks, isInText, isEscaped) = (0, false, false)
         for byte in bytes {
             if isEscaped {
@@ -39,7 +39,7 @@ extension JSON: ExpressibleByStringInterpolation, ExpressibleByBooleanLiteral, E
     ExpressibleByArrayLiteral, ExpressibleByDictionaryLiteral
 {
     init(stringLiteral text: String) { self = .text(text) }
-    init(booleanLiteral truth: Bool) { self = .truth(truth) }
+    init(booleanLiteral boolean: Bool) { self = .boolean(boolean) }
     init(integerLiteral number: Int) { self = .integer(number) }
     init(arrayLiteral items: JSON...) { self = .list(items) }
     init(dictionaryLiteral fields: (String, JSON)...) { self = .object(Dictionary(fields) { $1 }) }
@@ -51,8 +51,8 @@ extension JSON: Codable {
         self =
             if one.decodeNil() { .null } else if let text = try? one.decode(String.self) {
                 .text(text)
-            } else if let truth = try? one.decode(Bool.self) {
-                .truth(truth)
+            } else if let boolean = try? one.decode(Bool.self) {
+                .boolean(boolean)
             } else if let number = try? one.decode(Int.self) {
                 .integer(number)
             } else if let number = try? one.decode(Double.self) {
@@ -66,7 +66,7 @@ extension JSON: Codable {
         var one = encoder.singleValueContainer()
         switch self {
         case .null: try one.encodeNil()
-        case .truth(let truth): try one.encode(truth)
+        case .boolean(let boolean): try one.encode(boolean)
         case .integer(let number): try one.encode(number)
         case .fraction(let number): try one.encode(number)
         case .text(let text): try one.encode(text)

@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// The description of the API in OpenAPI 3.1, made of the table of routes.
+/// The OpenAPI 3.1 document, generated from the route table.
 struct OpenAPI {
     static let reply: PageReply = {
         do { return try .json(OpenAPI().document()) } catch { return Problem(.failed, "\(error)").reply }
@@ -38,18 +38,18 @@ struct OpenAPI {
         let parameters = fields.filter { !isPost || route.hasInPath($0.about.name) }.map { about, isRequired -> JSON in
             [
                 "name": .text(about.name), "in": route.hasInPath(about.name) ? "path" : "query",
-                "required": .truth(isRequired),
+                "required": .boolean(isRequired),
                 "description": .text(about.meaning), "schema": about.schema, "example": about.example,
             ]
         }
         let role = command.map { "Needs the role \($0.needs.rawValue)." }
-        let words = [role, route.commandLine.map { "Like `holdfast \($0)`." }].compactMap(\.self)
+        let sentences = [role, route.commandLine.map { "Like `holdfast \($0)`." }].compactMap(\.self)
         let refusals = Self.problems.keys.filter { isPost || !["409", "413", "415", "504"].contains($0) }
         let responses = JSON.object(try successes(of: route.output))
             .adding(Dictionary(refusals.map { ($0, ["$ref": "#/components/responses/\($0)"]) }) { $1 })
         let operation: JSON = [
             "operationId": .text(route.name), "summary": .text(route.summary),
-            "description": .text(words.joined(separator: " ")),
+            "description": .text(sentences.joined(separator: " ")),
             "parameters": .list(parameters + (command?.takesKey == true ? [Self.key] : [])), "responses": responses,
         ]
         return operation.adding(["requestBody": inBody.isEmpty ? nil : Self.body(inBody)])
@@ -65,7 +65,7 @@ struct OpenAPI {
             "type": "object", "properties": .object(Dictionary(properties) { $1 }), "required": .texts(required),
             "additionalProperties": false,
         ]
-        return ["required": .truth(!required.isEmpty), "content": ["application/json": ["schema": schema]]]
+        return ["required": .boolean(!required.isEmpty), "content": ["application/json": ["schema": schema]]]
     }
 
     private func successes(of output: Route.Output) throws -> [String: JSON] {
@@ -113,7 +113,7 @@ struct OpenAPI {
         ],
     ]
 
-    /// By their status.
+    /// Keyed by HTTP status.
     private static var problems: [String: JSON] {
         Dictionary(grouping: Problem.Kind.allCases.filter { $0 != .method }.map(\.about)) { "\($0.status)" }.mapValues {
             all in

@@ -1,7 +1,7 @@
 import Client
 import OperatorAPI
 
-/// Why a request was not carried out, as RFC 9457 has it.
+/// An error response in the format of RFC 9457.
 struct Problem: Error, Sendable {
     /// Each is also a page below `/problems`.
     enum Kind: String, CaseIterable, Sendable {
@@ -69,14 +69,14 @@ struct Problem: Error, Sendable {
     }
 
     let kind: Kind
-    /// The command line's own sentence.
+    /// The message that the CLI would print.
     let detail: String
     var view: OperatorView?
     var headers: [String: String] = [:]
 
     init(_ kind: Kind, _ detail: String) { (self.kind, self.detail) = (kind, detail) }
 
-    /// What has come of a command that was well formed.
+    /// Maps the failure of a well-formed command.
     init(_ failure: CommandFailure, of command: OperatorCommand) {
         let kind: Kind =
             switch (failure.detail, failure.outcome) {
@@ -93,7 +93,7 @@ struct Problem: Error, Sendable {
             case (nil, .failed), (nil, .done): .failed
             }
         self.init(kind, failure.message)
-        // A status without a leader is not what was asked for.
+        // A status view from a cluster without a leader is not what the caller requested.
         view = kind == .refused ? failure.view : nil
     }
 

@@ -3,41 +3,42 @@ import Domain
 import OperatorAPI
 import Ports
 
-/// Takes requests to the controllers: a few at a time, and again while an election goes on.
+/// Forwards requests to the controllers with limited concurrency, and retries them during an election.
 struct RequestForwarder: Sendable {
-    /// Nothing is begun later, so that no order goes out long after its caller was answered.
-    static let patience = Duration.seconds(15)
+    /// No attempt starts after this time, so that no command is sent long after its caller got a response.
+    static let retryWindow = Duration.seconds(15)
 
     let environment: CommandEnvironment
-    // A controller lets 16 operators in at once, and programs must leave room for people. Orders do not wait behind questions.
-    private let questions = Semaphore(of: 3)
-    private let orders = Semaphore(of: 2)
+    // A controller accepts 16 operator connections, and API clients must leave some for humans. Commands do not queue
+    // behind queries.
+    private let queries = Semaphore(of: 3)
+    private let commands = Semaphore(of: 2)
 
     init(_ environment: CommandEnvironment) { self.environment = environment }
 
-    func deliver(_ work: Route.Work, for visitor: Route.Visitor, until deadline: Instant) async -> PageReply {
-        let reply = await environment.result(within: Self.longest) {
-            await insist(on: work, for: visitor, until: deadline)
+    func deliver(_ work: Route.Work, for caller: Route.Caller, until deadline: Instant) async -> PageReply {
+        let reply = await environment.result(within: Self.responseTimeout) {
+            await retry(work, for: caller, until: deadline)
         }
         return reply
             ?? Problem(
                 work.command.isQuestion ? .noQuorum : .notKnown,
-                "no controller has answered within \(Self.longest.text)"
+                "no controller has answered within \(Self.responseTimeout.text)"
             ).reply
     }
 
-    /// One try, in its turn.
+    /// A single attempt, subject to the concurrency limit.
     func ask<Answer>(_ question: OperatorQuestion<Answer>, of cluster: Cluster) async throws(CommandFailure) -> Answer {
-        try await questions.withPermit { () async throws(CommandFailure) in try await cluster.ask(question) }
+        try await queries.withPermit { () async throws(CommandFailure) in try await cluster.ask(question) }
     }
 
-    private func insist(on work: Route.Work, for visitor: Route.Visitor, until deadline: Instant) async -> PageReply {
+    private func retry(_ work: Route.Work, for caller: Route.Caller, until deadline: Instant) async -> PageReply {
         var last = Problem(.noQuorum, "too many requests wait for the controllers")
         repeat {
             do throws(CommandFailure) {
-                let reply = try await (work.command.isQuestion ? questions : orders).withPermit {
+                let reply = try await (work.command.isQuestion ? queries : commands).withPermit {
                     () async throws(CommandFailure) -> PageReply? in
-                    environment.time.now.instant < deadline ? try await work.run(visitor) : nil
+                    environment.time.now.instant < deadline ? try await work.run(caller) : nil
                 }
                 return reply ?? last.reply
             } catch {
@@ -53,12 +54,14 @@ struct RequestForwarder: Sendable {
     }
 
     private static let pause = Duration.milliseconds(300)
-    /// Less than the web server waits.
-    private static let longest = Duration.seconds(25)
+    /// Shorter than the web server's timeout.
+    private static let responseTimeout = Duration.seconds(25)
 }
 
 extension Semaphore {
-    fileprivate func withPermit<Value>(_ work: () async throws(CommandFailure) -> Value) async throws(CommandFailure) -> Value {
+    fileprivate func withPermit<Value>(_ work: () async throws(CommandFailure) -> Value) async throws(CommandFailure)
+        -> Value
+    {
         await take()
         defer { giveBack() }
         return try await work()

@@ -2,28 +2,29 @@ import Client
 import Domain
 import OperatorAPI
 
-/// One method at one path: the command that it stands for, and what it answers. Its description in OpenAPI is made of the same.
+/// An HTTP method and path, with the command it maps to and its response. The OpenAPI document is generated from the
+/// same value.
 struct Route: Sendable {
-    /// What one request asks of the controllers. It may be tried several times.
+    /// What one request sends to the controllers. It may be retried.
     struct Work: Sendable {
         /// The first command, or the only one.
         let command: OperatorCommand
-        let run: @Sendable (Visitor) async throws(CommandFailure) -> PageReply
+        let run: @Sendable (Caller) async throws(CommandFailure) -> PageReply
     }
 
-    /// A program, and its way to the controllers.
-    struct Visitor: Sendable {
+    /// An API client and its connection to the controllers.
+    struct Caller: Sendable {
         let cluster: Cluster
         let headers: [String: String]
         let environment: CommandEnvironment
         let forwarder: RequestForwarder
     }
 
-    /// What it answers with if all goes well.
+    /// The response on success.
     enum Output: Sendable {
-        case view(any Described.Type)
+        case view(any SchemaProviding.Type)
         /// An ``ActionReport``, with one of these as its view.
-        case report([any Described.Type])
+        case report([any SchemaProviding.Type])
         case document
         case events
     }
@@ -53,7 +54,7 @@ struct Route: Sendable {
 
     func hasInPath(_ field: String) -> Bool { path.contains("{\(field)}") }
 
-    /// Its fields, and what it makes of their examples.
+    /// The route's fields, and the command that their example values produce.
     var example: (fields: [(about: FieldDescription, isRequired: Bool)], command: OperatorCommand?) {
         let input = Input()
         let command = try? work(input).command
@@ -62,8 +63,8 @@ struct Route: Sendable {
 }
 
 extension Route {
-    /// A question, whose answer is what the command line prints.
-    static func get<View: Described & Encodable>(
+    /// A query. The response is the JSON that the CLI prints.
+    static func get<View: SchemaProviding & Encodable>(
         _ path: String,
         _ name: String,
         _ summary: String,
@@ -74,7 +75,7 @@ extension Route {
         }
     }
 
-    /// A part of the answer to a question.
+    /// Selects part of a query's result.
     struct Part<Whole: Sendable, View>: Sendable {
         let question: OperatorQuestion<Whole>
         let choose: @Sendable (Whole) throws(CommandFailure) -> View
@@ -85,7 +86,7 @@ extension Route {
         }
     }
 
-    static func part<Whole, View: Described & Encodable>(
+    static func part<Whole, View: SchemaProviding & Encodable>(
         _ path: String,
         _ name: String,
         _ summary: String,
@@ -102,20 +103,20 @@ extension Route {
         ) {
             input throws(CommandFailure) in
             let part = try part(input)
-            return Work(command: part.question.command) { visitor throws(CommandFailure) in
-                try .json(try part.choose(try await visitor.cluster.ask(part.question)))
+            return Work(command: part.question.command) { caller throws(CommandFailure) in
+                try .json(try part.choose(try await caller.cluster.ask(part.question)))
             }
         }
     }
 
-    /// An order, whose answer is what the command line prints with `--no-follow`.
+    /// A mutating command. The response is the JSON that the CLI prints with `--no-follow`.
     static func post(
         _ path: String,
         _ name: String,
         _ summary: String,
         like commandLine: String,
-        shows views: [any Described.Type] = [],
-        _ order: @escaping Reading<OperatorCommand>
+        shows views: [any SchemaProviding.Type] = [],
+        _ command: @escaping Reading<OperatorCommand>
     ) -> Route {
         Route(
             method: "POST",
@@ -126,18 +127,18 @@ extension Route {
             output: .report(views)
         ) {
             input throws(CommandFailure) in
-            let order = try order(input)
-            return Work(command: order) { visitor throws(CommandFailure) in try await visitor.give(order) }
+            let command = try command(input)
+            return Work(command: command) { caller throws(CommandFailure) in try await caller.submit(command) }
         }
     }
 }
 
-extension Route.Visitor {
-    /// What goes on after the answer has 202, and the place where it can be watched.
-    func give(_ order: OperatorCommand) async throws(CommandFailure) -> PageReply {
-        let answer = try await cluster.send(order)
+extension Route.Caller {
+    /// An operation that continues after the response returns 202, with a `Location` for following it.
+    func submit(_ command: OperatorCommand) async throws(CommandFailure) -> PageReply {
+        let answer = try await cluster.send(command)
         var reply = try PageReply.json(ActionReport(outcome: .done, message: answer.message, view: answer.body))
-        switch (order, answer.body) {
+        switch (command, answer.body) {
         case (_, .move(let move)) where !move.isDryRun:
             reply.headers["location"] = "/v1/applications/\(move.application)"
         case (.run, .execution(let begun, _, _)), (.drill, .execution(let begun, _, _)):

@@ -3,46 +3,46 @@ import Domain
 import Foundation
 import OperatorAPI
 
-/// What the API answers with.
-protocol Described: SendableMetatype {
+/// A response type with a JSON Schema.
+protocol SchemaProviding: SendableMetatype {
     static func schema(in schemas: Schemas) throws -> JSON
 }
 
-extension Described where Self: Codable {
+extension SchemaProviding where Self: Codable {
     static func schema(in schemas: Schemas) throws -> JSON { try schemas.describe(Self.self).schema }
 }
 
-extension StatusView: Described {}
-extension QuestionView: Described {}
-extension Briefing: Described {}
-extension ReadinessView: Described {}
-extension ObjectivesView: Described {}
-extension ObjectivesHistoryView: Described {}
-extension ExplanationView: Described {}
-extension AgentStateView: Described {}
-extension CensusView: Described {}
-extension ControllersView: Described {}
-extension TokenView: Described {}
-extension Token.Report: Described {}
-extension PlanView: Described {}
-extension PlanRevision: Described {}
-extension PlanChangeView: Described {}
-extension DrillView: Described {}
-extension ExecutionView: Described {}
-extension IncidentView: Described {}
-extension FollowUpsView: Described {}
-extension JournalRecord: Described {}
-extension BackupPage: Described {}
-extension MoveView: Described {}
-extension RunView: Described {}
+extension StatusView: SchemaProviding {}
+extension QuestionView: SchemaProviding {}
+extension Briefing: SchemaProviding {}
+extension ReadinessView: SchemaProviding {}
+extension ObjectivesView: SchemaProviding {}
+extension ObjectivesHistoryView: SchemaProviding {}
+extension ExplanationView: SchemaProviding {}
+extension AgentStateView: SchemaProviding {}
+extension CensusView: SchemaProviding {}
+extension ControllersView: SchemaProviding {}
+extension TokenView: SchemaProviding {}
+extension Token.Report: SchemaProviding {}
+extension PlanView: SchemaProviding {}
+extension PlanRevision: SchemaProviding {}
+extension PlanChangeView: SchemaProviding {}
+extension DrillView: SchemaProviding {}
+extension ExecutionView: SchemaProviding {}
+extension IncidentView: SchemaProviding {}
+extension FollowUpsView: SchemaProviding {}
+extension JournalRecord: SchemaProviding {}
+extension BackupPage: SchemaProviding {}
+extension MoveView: SchemaProviding {}
+extension RunView: SchemaProviding {}
 
-extension Array: Described where Element: Described {
+extension Array: SchemaProviding where Element: SchemaProviding {
     static func schema(in schemas: Schemas) throws -> JSON {
         ["type": "array", "items": try Element.schema(in: schemas)]
     }
 }
 
-extension ExecutionProgress: Described {
+extension ExecutionProgress: SchemaProviding {
     static func schema(in schemas: Schemas) throws -> JSON {
         let output: JSON = [
             "type": "object", "required": ["output"],
@@ -52,11 +52,12 @@ extension ExecutionProgress: Described {
     }
 }
 
-/// JSON Schemas of views. It has a view decode itself from nothing, and notes what that asks for: so none can be out of date.
+/// Derives JSON Schemas by running each view's `Decodable` initializer against a recording decoder, so they cannot go
+/// out of date.
 final class Schemas {
     private(set) var named: [String: JSON] = [:]
 
-    /// With a value of the type, which its container needs to go on.
+    /// Also returns a sample value, which the enclosing type needs to continue decoding.
     func describe<Value: Decodable>(_ type: Value.Type) throws -> (sample: Value, schema: JSON) {
         if let (sample, schema) = try known(type), let sample = sample as? Value { return (sample, schema) }
         let probe = Probe(self)
@@ -71,11 +72,11 @@ final class Schemas {
         return (sample, ["$ref": "#/components/schemas/\(name)"])
     }
 
-    /// Those that are no structures, and those that are too wide to be described here.
+    /// Fixed schemas for types that are not structs, or are too large to describe here.
     private func known(_ type: Any.Type) throws -> (Any, JSON)? {
         func object(_ description: String) -> JSON { ["type": "object", "description": .text(description)] }
         return switch type {
-        // Durations are read as texts.
+        // Durations are decoded from strings.
         case is String.Type: ("1s", ["type": "string"])
         case is Bool.Type: (true, ["type": "boolean"])
         case is Double.Type: (0.0, ["type": "number"])
@@ -100,7 +101,7 @@ final class Schemas {
         Value.allCases.first.map { ($0, ["type": "string", "enum": .texts(Value.allCases.map { "\($0.rawValue)" })]) }
     }
 
-    /// What ``ReadableJSON`` puts beside its fields.
+    /// The derived fields that ``ReadableJSON`` adds.
     private func neighbours(of sample: some Decodable) throws -> [String: JSON] {
         guard let sample = sample as? any Encodable else { return [:] }
         let printed = try JSONDecoder().decode([String: JSON].self, from: Data(try JSONText.line(of: sample).utf8))
@@ -125,7 +126,7 @@ extension Dictionary: Container where Value: Decodable {
     }
 }
 
-/// Has every field that is asked for.
+/// A decoder that supplies every requested field and records it.
 private final class Probe: Decoder, SingleValueDecodingContainer {
     let codingPath: [any CodingKey] = []
     let userInfo: [CodingUserInfoKey: Any] = [:]
@@ -133,7 +134,7 @@ private final class Probe: Decoder, SingleValueDecodingContainer {
     var scalar: JSON?
     var properties: [String: JSON] = [:]
     var required: Set<String> = []
-    /// Those for which it was first asked whether they are there.
+    /// Fields whose presence was tested before they were decoded.
     var optional: Set<String> = []
 
     init(_ schemas: Schemas) { self.schemas = schemas }

@@ -2,9 +2,9 @@ import Cryptography
 import Domain
 import OperatorAPI
 
-/// The secret of a program: 256 bits, behind a mark by which scanners for secrets can know it.
+/// An API token: 256 random bits after a prefix that secret scanners can recognise.
 package struct Token: Sendable {
-    /// What `--output json` prints of a new one.
+    /// The JSON output for a new token.
     package struct Report: Codable {
         let outcome: String
         let message: String
@@ -15,7 +15,7 @@ package struct Token: Sendable {
 
     package init() { text = "holdfast_\(RandomSecret.make())" }
 
-    /// `nil` for what cannot be one.
+    /// Returns `nil` for a malformed token.
     package init?(_ text: some StringProtocol) {
         guard String(text).wholeMatch(of: /holdfast_[0-9a-f]{64}/) != nil else { return nil }
         self.text = String(text)

@@ -1,50 +1,50 @@
 import Domain
 import Ports
 
-/// Keeps wrong tokens from costing the controllers much: each has to be shown to one of them.
+/// Limits the load that invalid tokens put on the controllers, which have to verify each one.
 ///
-/// It delays and never refuses. Behind a proxy all callers have one address, so programs with removed tokens would lock out
-/// every good token that this server has not seen yet.
+/// It delays but never rejects. Behind a proxy all callers share one address, so clients with removed tokens would lock
+/// out every valid token that this server has not seen yet.
 actor TokenThrottle {
     private let time: any TimeSource
-    private var mistakes: [(peer: String, digest: String, at: Instant)] = []
-    /// The digests of those that were right last time, the newest last.
-    private var right: [String] = []
-    /// When the next delayed request has its turn.
-    private var nextTurn = Instant.boot
+    private var failures: [(peer: String, digest: String, at: Instant)] = []
+    /// Digests of the tokens that were valid when last used, newest last.
+    private var validDigests: [String] = []
+    /// When the next delayed request may proceed.
+    private var nextSlot = Instant.boot
 
     init(time: any TimeSource) { self.time = time }
 
     /// How long the request has to wait before a controller is asked.
     func delay(for token: Token, from peer: String) -> Duration {
         let now = time.now.instant
-        mistakes.removeAll { now - $0.at >= .seconds(60) }
-        // One that is sent again and again, as after its end, is no guess.
-        let (digest, guessed) = (token.digest, Set(mistakes.filter { $0.peer == peer }.map(\.digest)))
-        guard guessed.count >= Self.mostMistakes, !right.contains(digest) else { return .zero }
-        nextTurn = min(max(nextTurn, now) + Self.spacing, now + Self.longestDelay)
-        return nextTurn - now
+        failures.removeAll { now - $0.at >= .seconds(60) }
+        // A token that is sent repeatedly, for example after it expired, counts as one guess.
+        let (digest, guessed) = (token.digest, Set(failures.filter { $0.peer == peer }.map(\.digest)))
+        guard guessed.count >= Self.maxFailures, !validDigests.contains(digest) else { return .zero }
+        nextSlot = min(max(nextSlot, now) + Self.spacing, now + Self.longestDelay)
+        return nextSlot - now
     }
 
     /// - Parameters:
-    ///   - status: of the answer.
-    ///   - token: what was shown.
-    ///   - peer: who has shown it.
+    ///   - status: the HTTP status of the response.
+    ///   - token: the token that was presented.
+    ///   - peer: the client's address.
     func note(_ status: Int, for token: Token, from peer: String) {
         guard status < 500 else { return }
         let digest = token.digest
-        right.removeAll { $0 == digest }
+        validDigests.removeAll { $0 == digest }
         if status == 401 {
-            mistakes = mistakes.suffix(Self.mostKept) + [(peer, digest, time.now.instant)]
+            failures = failures.suffix(Self.maxEntries) + [(peer, digest, time.now.instant)]
         } else {
-            right = right.suffix(Self.mostKept) + [digest]
+            validDigests = validDigests.suffix(Self.maxEntries) + [digest]
         }
     }
 
-    /// In a minute, from one address.
-    private static let mostMistakes = 10
-    private static let mostKept = 1000
+    /// Per minute and client address.
+    private static let maxFailures = 10
+    private static let maxEntries = 1000
     private static let spacing = Duration.milliseconds(250)
-    /// With the time that controllers have for an answer, it is less than the web server waits.
+    /// Added to the controllers' timeout, this stays below the web server's timeout.
     private static let longestDelay = Duration.seconds(4)
 }

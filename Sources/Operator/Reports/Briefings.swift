@@ -2,18 +2,18 @@ import Domain
 import OperatorAPI
 
 extension ApplicationView {
-    /// Its briefing; of older controllers, that they give none.
-    package var told: Briefing {
+    /// The briefing, or a placeholder if the controllers are too old to send one.
+    package var effectiveBriefing: Briefing {
         if let briefing { return briefing }
         let next = Briefing.Next("to see what they know", "holdfast status \(application)")
-        var told = Briefing(
+        var placeholder = Briefing(
             .unknown,
             .action,
             headline: "\(application): the controllers are older than the console",
             next: next
         )
-        told.waitsFor = "an upgrade of the controllers"
-        return told
+        placeholder.waitsFor = "an upgrade of the controllers"
+        return placeholder
     }
 }
 
@@ -21,7 +21,9 @@ extension StatusView {
     /// The open choices that this command line selects. Ending a cluster-wide freeze is a choice of several applications.
     package func choices(selectedBy words: [String]) -> [(application: ApplicationID, choice: Briefing.Choice)] {
         applications.flatMap { one in
-            one.told.choices.filter { $0.command.map(CommandText.words) == words }.map { (one.application, $0) }
+            one.effectiveBriefing.choices.filter { $0.command.map(CommandText.words) == words }.map {
+                (one.application, $0)
+            }
         }
     }
 }

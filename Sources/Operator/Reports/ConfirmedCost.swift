@@ -1,11 +1,11 @@
 import Domain
 import OperatorAPI
 
-/// What an order would cost and where it would start from, as a page has it. The form sends it back with the press.
+/// The cost of an action and the epoch it starts from, as displayed to the operator. The form submits it back.
 package struct ConfirmedCost: Sendable {
-    /// `nil` where no figure stands there.
+    /// `nil` if no estimate was displayed.
     private let loss: Duration?
-    /// Of a move.
+    /// Set for a move.
     private let epoch: String?
 
     /// The greatest loss counts.
@@ -24,7 +24,8 @@ package struct ConfirmedCost: Sendable {
 
     package var field: String { "\(loss?.roundedUp.text ?? "none") \(epoch ?? "")" }
 
-    /// Why the person has to look again; `nil` if it is no worse now. Estimates waver, and grow while a reason is typed.
+    /// Why the operator must confirm again; `nil` if the cost is no worse now. Estimates fluctuate, and grow while a
+    /// reason is typed.
     package func objection(to now: ConfirmedCost) -> String? {
         guard epoch == now.epoch else { return "The application has moved since you opened the page" }
         guard let loss else { return nil }

@@ -16,12 +16,12 @@ struct BackupFiles: Backups {
         return BackupCheck(cluster: header.cluster, head: header.head)
     }
 
-    func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport {
-        try await ControllerRestore(order).run()
+    func restore(_ request: RestoreRequest) async throws(PortError) -> RestoreReport {
+        try await ControllerRestore(request).run()
     }
 
-    func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport {
-        try await BreakGlassRecovery(order).run()
+    func breakGlass(_ request: BreakGlassRequest) async throws(PortError) -> RestoreReport {
+        try await BreakGlassRecovery(request).run()
     }
 }
 

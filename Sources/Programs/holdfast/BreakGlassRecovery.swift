@@ -11,16 +11,16 @@ import TLS
 /// Two operators let a remaining controller go on without a quorum (safety contract, 3.5): alone, from its own copy of
 /// the journal.
 struct BreakGlassRecovery {
-    private let order: BreakGlassRequest
+    private let request: BreakGlassRequest
     private let file: ControllerFile
 
-    init(_ order: BreakGlassRequest) throws(PortError) {
-        self.order = order
-        file = try ControllerFile.read(order.configuration)
+    init(_ request: BreakGlassRequest) throws(PortError) {
+        self.request = request
+        file = try ControllerFile.read(request.configuration)
     }
 
     func run() async throws(PortError) -> RestoreReport {
-        let names = try order.operators.map { files throws(PortError) in try name(of: files) }
+        let names = try request.operators.map { files throws(PortError) in try name(of: files) }
         guard Set(names).count == 2 else {
             throw PortError(
                 .conditionFailed,
@@ -35,12 +35,12 @@ struct BreakGlassRecovery {
         if let damage = found.damage { throw PortError(.damaged, "\(directory): \(damage); restore a backup instead") }
         let restore = RestoreRequest(
             file: journal,
-            configuration: order.configuration,
+            configuration: request.configuration,
             controllers: [file.id],
             replaces: true,
             by: names,
-            reason: "without a quorum: \(order.reason)",
-            at: order.at
+            reason: "without a quorum: \(request.reason)",
+            at: request.at
         )
         return try await ControllerRestore(restore).run()
     }
@@ -82,7 +82,7 @@ struct BreakGlassRecovery {
         case .failure(let error):
             throw PortError(
                 .conditionFailed,
-                "\(error.message). Remove etcd: from \(order.configuration), so that \(file.id) keeps the store alone, or name a new, "
+                "\(error.message). Remove etcd: from \(request.configuration), so that \(file.id) keeps the store alone, or name a new, "
                     + "empty etcd there"
             )
         }

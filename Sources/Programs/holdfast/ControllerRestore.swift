@@ -8,25 +8,25 @@ import StoreSQLite
 
 /// Restores one controller from a backup: its data directory and, if it is the first one, etcd.
 struct ControllerRestore {
-    private let order: RestoreRequest
+    private let request: RestoreRequest
     private let file: ControllerFile
     private let directory: StoreDirectory
 
-    init(_ order: RestoreRequest) throws(PortError) {
-        self.order = order
-        file = try ControllerFile.read(order.configuration)
+    init(_ request: RestoreRequest) throws(PortError) {
+        self.request = request
+        file = try ControllerFile.read(request.configuration)
         directory = StoreDirectory(file.dataDirectory.path)
     }
 
     func run() async throws(PortError) -> RestoreReport {
-        var journal = try RestoredJournal(backup: order.file)
+        var journal = try RestoredJournal(backup: request.file)
         if let header = journal.header, header.cluster != file.cluster {
             throw PortError(
                 .rejected,
-                "\(order.file) is a backup of the cluster \(header.cluster), but \(order.configuration) belongs to \(file.cluster): use a backup of this cluster"
+                "\(request.file) is a backup of the cluster \(header.cluster), but \(request.configuration) belongs to \(file.cluster): use a backup of this cluster"
             )
         }
-        guard !StoreRestore.isFilled(directory) || order.replaces else {
+        guard !StoreRestore.isFilled(directory) || request.replaces else {
             throw PortError(
                 .conditionFailed,
                 "\(directory) holds a store already: if it is damaged, restore with --replace, which keeps it aside"
@@ -35,7 +35,7 @@ struct ControllerRestore {
         if let etcd = file.etcd {
             try await restore(&journal, in: etcd)
         } else {
-            guard order.controllers.isEmpty || order.controllers == [file.id] else {
+            guard request.controllers.isEmpty || request.controllers == [file.id] else {
                 throw PortError(.rejected, "without etcd there is one controller, \(file.id): leave out --controllers")
             }
             try begin(&journal, controllers: [file.id])
@@ -53,12 +53,12 @@ struct ControllerRestore {
 
     private func begin(_ journal: inout RestoredJournal, controllers: [ControllerID]) throws(PortError) {
         let restoration = Restoration(
-            by: order.by,
-            reason: order.reason,
-            floor: Restoration.floor(at: order.at),
+            by: request.by,
+            reason: request.reason,
+            floor: Restoration.floor(at: request.at),
             controllers: controllers
         )
-        try journal.restore(restoration, at: order.at, on: file.id)
+        try journal.restore(restoration, at: request.at, on: file.id)
     }
 
     // MARK: etcd
@@ -85,7 +85,7 @@ struct ControllerRestore {
         try await store.requireNobody()
         var replaces = false
         if case .cluster = found {
-            guard order.replaces else {
+            guard request.replaces else {
                 throw PortError(
                     .conditionFailed,
                     "etcd holds data of the cluster \(file.cluster) already: if they are damaged, restore with --replace, which deletes them"
@@ -99,7 +99,7 @@ struct ControllerRestore {
     }
 
     private func controllers(_ journal: RestoredJournal) throws(PortError) -> [ControllerID] {
-        let controllers = order.controllers.isEmpty ? journal.controllers : order.controllers
+        let controllers = request.controllers.isEmpty ? journal.controllers : request.controllers
         guard controllers.contains(file.id) else {
             let names = controllers.map(\.rawValue).joined(separator: ", ")
             throw PortError(

@@ -29,7 +29,7 @@ struct Visit {
             root: HoldfastCommand.self,
             in: environment
         )
-        let address = try #require(URL(string: await console.entrance.invite(at: 7000)))
+        let address = try #require(URL(string: await console.auth.invite(at: 7000)))
         (folder, code) = (address.path(), address.fragment() ?? "")
         if signsIn {
             cookie = try #require(

@@ -2,7 +2,7 @@ import ArgumentParser
 import Domain
 import OperatorAPI
 
-// The nouns as arguments.
+// Domain types as command-line arguments.
 extension PlanOverride: ExpressibleByArgument {}
 extension AgentFilter.State: ExpressibleByArgument {}
 extension TokenName: ExpressibleByArgument {}
@@ -31,7 +31,7 @@ package struct DurationArgument: ExpressibleByArgument {
         self.duration = duration
     }
 
-    /// A century: it is added to the time of day.
+    /// A century. It is bounded because it is added to the current time.
     private static let longest = Duration.seconds(36_525 * 86_400)
 }
 
@@ -48,7 +48,7 @@ package struct OverrideArgument: ExpressibleByArgument {
     package static var allValueStrings: [String] { GateOverride.allCases.map(\.rawValue) }
 }
 
-/// The reason of an order. It goes into the journal, with the name of the operator's certificate.
+/// The reason for a mutating command. The journal records it with the name in the operator's certificate.
 package struct ReasonOptions: ParsableArguments {
     @Option(help: "The reason, for the journal.")
     package var reason: String
@@ -73,7 +73,8 @@ package struct RoleName: RawRepresentable, CaseIterable, ExpressibleByArgument, 
 
     /// The standard names come first.
     package static let allCases =
-        OperatorRole.allCases.map { RoleName($0.standardName, $0) } + OperatorRole.allCases.map { RoleName($0.rawValue, $0) }
+        OperatorRole.allCases.map { RoleName($0.standardName, $0) }
+        + OperatorRole.allCases.map { RoleName($0.rawValue, $0) }
 
     /// `--role`, and its older spelling.
     package static var option: NameSpecification { [.customLong("role"), .customLong("may")] }

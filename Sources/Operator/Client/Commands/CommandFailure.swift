@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Ports
 
-/// Why a command did not do what it was asked, and the exit code that says so.
+/// Why a command failed, with the corresponding exit code.
 package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// Its raw value is the exit code (handbook, 4.2).
     package let outcome: OperatorAnswer.Outcome
@@ -11,15 +11,15 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
     package let message: String
     /// What the controller sent along with its refusal.
     package var view: OperatorView?
-    /// Whether the output is complete already, so that programs get no second JSON object.
+    /// Whether the output is already complete, so that scripts do not get a second JSON object.
     package var isShown = false
-    /// What an exit code does not tell apart, and the API does.
+    /// Distinctions that the HTTP API makes but exit codes do not.
     package var detail: Detail?
 
     package enum Detail: Hashable, Sendable {
         case unknownName
         case call(CallRefusal)
-        /// An order may have been carried out.
+        /// The command may have been executed.
         case inDoubt
         /// It would cost more than the caller has seen.
         case changed
@@ -36,7 +36,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
         detail = answer.refusal.map(Detail.call) ?? answer.unknownName.map { _ in .unknownName }
     }
 
-    /// A failure of the world outside.
+    /// Maps the failure of a port.
     package init(_ error: PortError) {
         let outcome: OperatorAnswer.Outcome =
             switch error.code {
@@ -50,7 +50,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
 
     package var description: String { message }
 
-    /// The controllers know other applications only.
+    /// The controllers do not know this application.
     static func unknown(_ application: ApplicationID, among known: [ApplicationID]) -> CommandFailure {
         CommandFailure(.usage, CommandName.application(application).complaint(among: known.map(\.rawValue)))
     }
@@ -60,7 +60,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
         "the controller gave an unexpected answer: use the holdfast command of its version"
     )
 
-    /// The command was stopped by the person who had started it.
+    /// The user interrupted the command.
     static let interrupted = CommandFailure(.failed, "stopped; orders that were sent go on, see holdfast status")
 }
 

@@ -3,7 +3,7 @@ import Domain
 import Foundation
 import OperatorAPI
 
-/// How a command prints what it has to say.
+/// The output format of a command.
 package struct OutputOptions: ParsableArguments {
     package enum Format: String, ExpressibleByArgument, CaseIterable, Sendable {
         case text
@@ -15,7 +15,7 @@ package struct OutputOptions: ParsableArguments {
 
     package init() {}
 
-    /// Prints a view: as it is for programs, as lines for people.
+    /// Prints a view as JSON or as text.
     package func show(
         _ view: some Encodable,
         in environment: CommandEnvironment,
@@ -27,14 +27,14 @@ package struct OutputOptions: ParsableArguments {
         }
     }
 
-    /// Prints that an order was carried out.
+    /// Prints the confirmation of a successful command.
     package func confirm(_ answer: OperatorAnswer, in environment: CommandEnvironment) throws(CommandFailure) {
         let report = ActionReport(outcome: .done, message: answer.message, view: answer.body)
         try show(report, in: environment, as: answer.message.isEmpty ? [] : StyledText.lines(of: answer.message))
     }
 }
 
-/// Values as JSON for people's programs, with sorted keys, so that equal values are equal texts.
+/// Encodes JSON with sorted keys, so that equal values produce identical output.
 package enum JSONText {
     /// As `--output json` prints it: indented.
     package static func text(of value: some Encodable) throws(CommandFailure) -> String {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import OperatorAPI
 
-/// A command that does something; the others only group commands.
+/// A command that can be run, as opposed to one that only groups subcommands.
 package protocol RunnableCommand: ParsableCommand {
     var output: OutputOptions { get }
 
@@ -10,16 +10,16 @@ package protocol RunnableCommand: ParsableCommand {
 
 /// A command line that stands for a single command to the controllers. The console can offer it as a button.
 package protocol OperatorCommandSource {
-    var order: OperatorCommand { get }
+    var request: OperatorCommand { get }
 }
 
-/// A command that gives the controllers an order, and says what came of it.
+/// A command that asks the controllers to change something, and prints the outcome.
 package protocol MutatingCommand: RunnableCommand, OperatorCommandSource {
     var connection: ConnectionOptions { get }
 }
 
 extension MutatingCommand {
     package func run(in environment: CommandEnvironment) async throws(CommandFailure) {
-        try output.confirm(try await connection.cluster(in: environment).send(order), in: environment)
+        try output.confirm(try await connection.cluster(in: environment).send(request), in: environment)
     }
 }

@@ -5,15 +5,15 @@ import Foundation
 package enum CertificateLife {
     package static let day = Duration.seconds(86_400)
 
-    /// Ten years: a cluster whose authority ends must be given another on every host.
+    /// Ten years, because an expired authority has to be replaced on every host.
     package static let authority = 3650
-    /// A year: renewing is one command, and a stolen certificate that no one misses expires.
+    /// One year: renewal takes one command, and a stolen certificate expires even if nobody notices the theft.
     package static let issued = 365
-    /// A revocation list past its time warns on every host, so it has the time of a certificate.
+    /// An expired revocation list causes warnings on every host, so it lasts as long as a certificate.
     package static let revocationList = 365
 
-    /// From here on everything that shows a certificate warns of its end.
+    /// Commands warn about a certificate that expires within this time.
     package static let warning = day * 30
-    /// Clocks of hosts differ: what is issued is valid a little before.
+    /// Certificates are backdated by this much, to allow for clock skew between hosts.
     package static let clockSkew = Duration.seconds(300)
 }

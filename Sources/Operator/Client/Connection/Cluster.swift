@@ -3,42 +3,42 @@ import OperatorAPI
 import Ports
 import Synchronization
 
-/// The way to one controller.
+/// A connection to one controller.
 package protocol OperatorLink: Sendable {
-    /// Where the controller is, for messages.
+    /// The controller's address, for messages.
     var address: String { get }
 
-    /// Whether the name of the controller is looked up within that time; the look-up goes on after it.
+    /// Whether the controller's host name resolves within the limit. The lookup continues afterwards.
     func isFound(within limit: Duration) async -> Bool
 
-    /// Sends a request and waits for its answer: both as ``OperatorJSON`` writes them.
+    /// Sends a request and waits for the response, both encoded by ``OperatorJSON``.
     ///
     /// - Parameters:
     ///   - body: the request.
-    ///   - patience: how long the controller may take, from the end of the connecting on.
+    ///   - patience: the response timeout, counted from when the connection is established.
     /// - Returns: the answer.
-    /// - Throws: `unavailable` when the controller was certainly not asked, `outcomeUnknown` when it was and no answer
-    ///   came, `rejected` when it refused the connection or the request.
+    /// - Throws: `unavailable` if the request was certainly not sent, `outcomeUnknown` if it was sent but not answered,
+    ///   `rejected` if the controller refused the connection or the request.
     func ask(_ body: [UInt8], patience: Duration) async throws(PortError) -> [UInt8]
 }
 
-/// Asks the controllers on behalf of the operator: any that answers, or the leader for orders.
+/// The operator's client for a cluster. Queries go to any controller that responds, mutating commands to the leader.
 package final class Cluster: Sendable {
     private let links: [any OperatorLink]
     private let environment: CommandEnvironment
     private let reach: Reach
-    /// The one that has answered last is asked first.
+    /// The controller that responded last is tried first.
     private let preferred: Preference
     /// What the operator's certificate allows. Only the controllers enforce it.
     package let role: OperatorRole
     private let program: Program?
 
-    /// One that uses the API.
+    /// An API client on whose behalf requests are sent.
     package struct Program {
         let token: String
-        /// With one, an order is repeated where it is not known what became of it.
+        /// The idempotency key. With one, a command whose outcome is unknown is retried.
         let key: String?
-        /// From then on no order goes out: the program may have been answered.
+        /// No command is sent after this time, because the client may already have received a response.
         let deadline: Instant
 
         package init(token: String, key: String?, deadline: Instant) {
@@ -52,7 +52,7 @@ package final class Cluster: Sendable {
         let link = Mutex<(any OperatorLink)?>(nil)
     }
 
-    /// Makes the way to an address that a controller has told.
+    /// Creates a link to an address that a controller reported.
     typealias Reach = @Sendable (_ address: String) -> (any OperatorLink)?
 
     init(
@@ -65,24 +65,24 @@ package final class Cluster: Sendable {
         (preferred, program) = (Preference(), nil)
     }
 
-    /// The same controllers, asked in the name of a program.
+    /// The same controllers, accessed on behalf of an API client.
     package init(_ other: Cluster, for program: Program) {
         (links, role, environment, reach) = (other.links, other.role, other.environment, other.reach)
         (preferred, self.program) = (other.preferred, program)
     }
 
-    /// Where it looks for controllers.
+    /// The configured controller addresses.
     package var addresses: [String] { links.map(\.address) }
 
-    /// Asks, and shows after two seconds that it waits.
+    /// Sends the command, and prints a notice if that takes more than two seconds.
     ///
     /// - Returns: the answer of a controller, even if it refuses.
-    /// - Throws: when no controller could be asked, or it is not known what became of an order.
+    /// - Throws: if no controller could be reached, or the outcome of a mutating command is unknown.
     private func answer(to command: OperatorCommand) async throws(CommandFailure) -> OperatorAnswer {
         let result = await withTaskGroup(of: Result<OperatorAnswer, CommandFailure>?.self) { group in
             group.addTask { await self.tryInTurn(command) }
             group.addTask {
-                await self.showThatItWaits()
+                await self.showWaitNotice()
                 return nil
             }
             while let finished = await group.next() {
@@ -102,13 +102,13 @@ package final class Cluster: Sendable {
         return answer
     }
 
-    /// Asks, and throws unless the question was answered.
+    /// Sends a query, and throws unless it succeeded.
     package func ask<Answer>(_ question: OperatorQuestion<Answer>) async throws(CommandFailure) -> Answer {
         guard let view = question.view(in: try await send(question.command)) else { throw .otherVersion }
         return view
     }
 
-    /// The answer, and the failure to throw after it was shown; `nil` if all is well. A cluster without a leader answers too.
+    /// The view, and the failure (if any) to throw after printing it. A cluster without a leader still returns a view.
     package func answerAndFailure<Answer>(
         to question: OperatorQuestion<Answer>
     ) async throws(CommandFailure) -> (view: Answer, failure: CommandFailure?) {
@@ -120,14 +120,14 @@ package final class Cluster: Sendable {
         return (view, failure)
     }
 
-    /// The status as one controller sees it; no other is asked. One that has a leader is the first to be asked from now on.
+    /// The status according to one specific controller. If it has a leader, it is tried first from now on.
     package func status(at address: String) async -> Result<StatusView, CommandFailure> {
         guard let link = links.first(where: { $0.address == address }) ?? reach(address) else {
             return .failure(CommandFailure(.usage, "\(address) is no address of a controller"))
         }
         do throws(PortError) {
             let answer = try read(
-                try await link.ask(try body(of: .status), patience: Self.longPatience),
+                try await link.ask(try body(of: .status), patience: Self.longTimeout),
                 from: link
             )
             if answer.outcome == .done { preferred.link.withLock { $0 = link } }
@@ -146,14 +146,14 @@ package final class Cluster: Sendable {
         var withoutLeader: [OperatorAnswer] = []
         var isInDoubt = false
         while let link = route.next() {
-            // A lost name server holds up a look-up for seconds. Others can be asked meanwhile.
-            if await !link.isFound(within: Self.patience), route.postpone(link) { continue }
+            // An unreachable name server stalls a lookup for seconds. Try the other controllers meanwhile.
+            if await !link.isFound(within: Self.noticeDelay), route.postpone(link) { continue }
             do throws(PortError) {
                 if let program, !command.isQuestion, environment.time.now.instant >= program.deadline {
                     throw PortError(.unavailable, "there was no time left to ask \(link.address)")
                 }
                 let body = try body(of: command)
-                let answer = try read(try await link.ask(body, patience: patience(for: command, route)), from: link)
+                let answer = try read(try await link.ask(body, patience: timeout(for: command, route)), from: link)
                 if answer.outcome == .noQuorumOrLeader {
                     withoutLeader.append(answer)
                     if let leader = answer.leader { route.turn(to: leader, reach) }
@@ -183,14 +183,14 @@ package final class Cluster: Sendable {
 
     private func isRepeatable(_ command: OperatorCommand) -> Bool { command.isQuestion || program?.key != nil }
 
-    /// A question goes on to the next controller soon if one hangs. Orders without a key wait: they are not repeated elsewhere.
-    /// A program's request begins again after the last controller, and others wait for its turn meanwhile.
-    private func patience(for command: OperatorCommand, _ route: OperatorRoute) -> Duration {
-        isRepeatable(command) && (!route.isOver || program != nil) ? Self.shortPatience : Self.longPatience
+    /// A query moves on quickly if a controller hangs. A command without an idempotency key waits, because it cannot be
+    /// retried elsewhere. An API request starts over after the last controller, while other requests wait for its slot.
+    private func timeout(for command: OperatorCommand, _ route: OperatorRoute) -> Duration {
+        isRepeatable(command) && (!route.isOver || program != nil) ? Self.shortTimeout : Self.longTimeout
     }
 
-    private func showThatItWaits() async {
-        guard environment.terminal.isErrorInteractive, (try? await environment.wait(Self.patience)) != nil else {
+    private func showWaitNotice() async {
+        guard environment.terminal.isErrorInteractive, (try? await environment.wait(Self.noticeDelay)) != nil else {
             return
         }
         environment.terminal.writeError("waiting for \(addresses.joined(separator: ", ")) …\n")
@@ -215,13 +215,13 @@ package final class Cluster: Sendable {
         }
     }
 
-    /// Long enough for a controller that asks each of three members of its store, which may be silent, before it answers.
-    private static let shortPatience = Duration.seconds(8)
-    /// An order may wait for a commit in a store that has just changed its leader.
-    private static let longPatience = Duration.seconds(60)
+    /// Long enough for a controller to try three unresponsive store members before it responds.
+    private static let shortTimeout = Duration.seconds(8)
+    /// A command may have to wait for a commit in a store that has just changed its leader.
+    private static let longTimeout = Duration.seconds(60)
 
-    /// After this long a person wants to know what it waits for.
-    private static let patience = Duration.seconds(2)
+    /// After this long, the user is shown what the command is waiting for.
+    private static let noticeDelay = Duration.seconds(2)
 }
 
 extension OperatorAnswer {
@@ -232,7 +232,7 @@ extension OperatorAnswer {
     }
 }
 
-/// In which order one request tries the controllers: each once, and the leader as soon as one of them has told where it is.
+/// The order in which a request tries the controllers: each once, and the leader as soon as its address is known.
 private struct OperatorRoute {
     private var waiting: [any OperatorLink]
     private var asked: Set<String> = []
@@ -243,7 +243,7 @@ private struct OperatorRoute {
         if let first { putFirst(first) }
     }
 
-    /// The next to ask; `nil` when all were.
+    /// The next controller to try; `nil` when all have been tried.
     mutating func next() -> (any OperatorLink)? {
         guard !waiting.isEmpty else { return nil }
         let link = waiting.removeFirst()
@@ -251,7 +251,7 @@ private struct OperatorRoute {
         return link
     }
 
-    /// Asks the leader next, unless it was asked already: controllers may disagree about the leader.
+    /// Tries the leader next, unless it was already tried: controllers may disagree about who leads.
     mutating func turn(to leader: String, _ reach: Cluster.Reach) {
         guard !asked.contains(leader), let link = waiting.first(where: { $0.address == leader }) ?? reach(leader) else {
             return
@@ -272,7 +272,7 @@ private struct OperatorRoute {
     /// Whether all controllers were asked.
     var isOver: Bool { waiting.isEmpty }
 
-    /// Asks these too, after the others.
+    /// Appends more controllers to try.
     mutating func add(_ addresses: [String], _ reach: Cluster.Reach) {
         let known = asked.union(waiting.map(\.address))
         waiting += addresses.filter { !known.contains($0) }.compactMap(reach)

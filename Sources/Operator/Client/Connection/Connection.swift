@@ -4,7 +4,7 @@ import Domain
 import Ports
 import YAML
 
-/// Where the controllers are and who the operator is; the rest comes from the configuration file.
+/// The controller addresses and the operator's credentials. Missing values come from the configuration file.
 package struct ConnectionOptions: ParsableArguments {
     @Option(
         name: .customLong("controller"),
@@ -31,7 +31,7 @@ package struct ConnectionOptions: ParsableArguments {
 
     package init() {}
 
-    /// The ways to the controllers.
+    /// Creates the client for the cluster.
     package func cluster(in environment: CommandEnvironment) throws(CommandFailure) -> Cluster {
         let settings = try ConnectionSettings(self, in: environment)
         do throws(PortError) {
@@ -43,13 +43,13 @@ package struct ConnectionOptions: ParsableArguments {
         }
     }
 
-    /// The configuration file that counts; `nil` without one.
+    /// The configuration file in effect; `nil` if there is none.
     package func file(in environment: CommandEnvironment) -> String? {
         if let named = config ?? environment.variables["HOLDFAST_CONFIG"], !named.isEmpty { return named }
         return ConnectionSettings.usualFile(in: environment).flatMap { TextFile.exists($0) ? $0 : nil }
     }
 
-    /// Those of a command line that names at most a file.
+    /// The options of a command line that has at most `--config`.
     package static func only(config: String?) throws(CommandFailure) -> ConnectionOptions {
         do { return try parse(config.map { ["--config=\($0)"] } ?? []) } catch {
             throw CommandFailure(.usage, message(for: error))
@@ -57,9 +57,9 @@ package struct ConnectionOptions: ParsableArguments {
     }
 }
 
-/// Everything needed to reach the controllers, complete and checked as far as that goes without them.
+/// Everything needed to reach the controllers, validated as far as possible without connecting.
 package struct ConnectionSettings: Hashable, Sendable {
-    /// The cluster that controllers' certificates must be of.
+    /// The cluster that the controllers' certificates must belong to.
     package var cluster: String
     /// `host` or `host:port`, at least one.
     package var controllers: [String]
@@ -83,7 +83,7 @@ package struct ConnectionSettings: Hashable, Sendable {
         self.trustFile = trustFile
     }
 
-    /// The same operator's way to one controller.
+    /// The same credentials, for a single controller.
     func to(_ controller: String) -> ConnectionSettings {
         var settings = self
         settings.controllers = [controller]
@@ -122,7 +122,7 @@ package struct ConnectionSettings: Hashable, Sendable {
         return try ConnectionFile(path: path, home: environment.variables["HOME"])
     }
 
-    /// The file of the person who runs the command, whether it is there or not; `nil` without a home.
+    /// The current user's default configuration file, whether or not it exists; `nil` without `HOME`.
     package static func usualFile(in environment: CommandEnvironment) -> String? {
         environment.variables["HOME"].map { $0 + placeInHome }
     }
@@ -178,8 +178,8 @@ package struct ConnectionSettings: Hashable, Sendable {
 /// trust: ca.crt
 /// ```
 ///
-/// Every key may be absent. The last three then name `operator.crt`, `operator.key` and `ca.crt`, where these are there. Relative paths
-/// start at the file's own directory.
+/// All keys are optional. The last three default to `operator.crt`, `operator.key` and `ca.crt` if those exist.
+/// Relative paths are resolved against the file's directory.
 private struct ConnectionFile: Hashable {
     var cluster: String?
     var controllers: [String] = []

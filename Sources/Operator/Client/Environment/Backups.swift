@@ -1,21 +1,21 @@
 import Domain
 import Ports
 
-/// Backups as files, and restoring them.
+/// Creates, verifies and restores backup files.
 package protocol Backups: Sendable {
-    /// Begins a backup. The file gets its name when it is whole.
+    /// Starts a backup. The file gets its final name only when it is complete.
     func create(_ path: String, cluster: String, _ head: BackupHead) throws(PortError) -> any BackupSink
 
     /// Checks a whole backup.
     func verify(_ path: String) throws(PortError) -> BackupCheck
 
-    /// - Throws: `conditionFailed` while controllers run, or where something is there already.
-    func restore(_ order: RestoreRequest) async throws(PortError) -> RestoreReport
+    /// - Throws: `conditionFailed` while controllers are running, or if the target already has data.
+    func restore(_ request: RestoreRequest) async throws(PortError) -> RestoreReport
 
-    /// Lets a remaining controller go on from its own journal.
+    /// Lets a surviving controller continue from its own journal.
     ///
-    /// - Throws: `conditionFailed` where there is a quorum, or the certificates are not of two operators.
-    func breakGlass(_ order: BreakGlassRequest) async throws(PortError) -> RestoreReport
+    /// - Throws: `conditionFailed` if there is a quorum, or the certificates do not belong to two operators.
+    func breakGlass(_ request: BreakGlassRequest) async throws(PortError) -> RestoreReport
 }
 
 /// A backup that is being written.
@@ -26,13 +26,13 @@ package protocol BackupSink {
     var isComplete: Bool { get }
 
     mutating func add(_ records: [String]) throws(PortError)
-    /// Seals it.
+    /// Completes the file.
     func finish() throws(PortError)
     /// Removes the unfinished file.
     func discard()
 }
 
-/// What a backup holds.
+/// The summary of a backup's contents.
 package struct BackupCheck: Hashable, Codable, Sendable {
     package var cluster: String
     package var head: BackupHead
@@ -43,7 +43,7 @@ package struct BackupCheck: Hashable, Codable, Sendable {
     }
 }
 
-/// How a controller is restored from a backup.
+/// A request to restore a controller from a backup.
 package struct RestoreRequest: Hashable, Sendable {
     package var file: String
     /// controller.yaml.
@@ -74,7 +74,7 @@ package struct RestoreRequest: Hashable, Sendable {
     }
 }
 
-/// How two operators go on without a quorum (safety contract, 3.5).
+/// A request by two operators to continue without a quorum (safety contract, 3.5).
 package struct BreakGlassRequest: Hashable, Sendable {
     /// controller.yaml.
     package var configuration: String
@@ -90,7 +90,7 @@ package struct BreakGlassRequest: Hashable, Sendable {
     }
 }
 
-/// The files by which an operator proves who they are.
+/// An operator's credentials.
 package struct OperatorFiles: Hashable, Sendable {
     package var certificate: String
     package var key: String
@@ -101,7 +101,7 @@ package struct OperatorFiles: Hashable, Sendable {
     }
 }
 
-/// What a restore has done.
+/// The result of a restore.
 package struct RestoreReport: Hashable, Codable, Sendable {
     /// The data directory, and etcd where it was written.
     package var place: String

@@ -2,12 +2,12 @@ import Domain
 import OperatorAPI
 import Ports
 
-/// Everything outside that commands use.
+/// The external dependencies of commands.
 package struct CommandEnvironment: Sendable {
     package var variables: [String: String]
     package var time: any TimeSource
     package var terminal: any CommandTerminal
-    /// Prepares the ways to the controllers; connects to none yet.
+    /// Creates the links to the controllers, without connecting yet.
     package var connect: @Sendable (ConnectionSettings) throws(PortError) -> [any OperatorLink]
     /// Opens the journal in the data directory of a controller that does not run.
     package var openJournal: @Sendable (_ dataDirectory: String) throws(PortError) -> any StoppedJournal
@@ -73,7 +73,7 @@ package struct CommandEnvironment: Sendable {
         }
     }
 
-    /// What the work comes to; `nil` if it takes longer, and then it goes on.
+    /// The result of the work, or `nil` on timeout. The work is not cancelled.
     package func result<Value: Sendable>(
         within limit: Duration,
         of work: @escaping @Sendable () async -> Value
@@ -90,7 +90,7 @@ package struct CommandEnvironment: Sendable {
     }
 }
 
-/// What came of a script on another host.
+/// The result of a script on a remote host.
 package struct HostAnswer: Sendable {
     /// Whether the host was reached, and the script has succeeded.
     package let hasSucceeded: Bool
@@ -104,11 +104,11 @@ package struct HostAnswer: Sendable {
 
     package var lastLine: String { lines.last ?? "" }
 
-    /// In bytes: what a pipe holds.
+    /// In bytes: the capacity of a pipe.
     package static let longestScript = 65_536
 }
 
-/// Says now and then how far a long command is, to a person at a terminal.
+/// Periodically reports the progress of a long command on an interactive terminal.
 package struct Progress {
     private let environment: CommandEnvironment
     private var next: Instant
@@ -129,10 +129,10 @@ package struct Progress {
     private static let interval = Duration.seconds(2)
 }
 
-/// How long a command that follows something waits while no controller answers: an election takes a while.
-package struct Patience {
+/// Lets a command that follows an operation ride out controller outages, such as an election.
+package struct OutageTolerance {
     private let environment: CommandEnvironment
-    /// After how long it is over; `nil` for never.
+    /// The longest tolerated outage; `nil` for no limit.
     private let longest: Duration?
     private var since: Instant?
 
@@ -144,7 +144,7 @@ package struct Patience {
     /// A controller has answered.
     package mutating func reset() { since = nil }
 
-    /// A controller has answered. Says so if the trouble was reported.
+    /// Records a response, and reports the reconnection if the outage was reported.
     package mutating func end() {
         if let since {
             let silence = environment.time.now.instant - since
@@ -153,9 +153,9 @@ package struct Patience {
         reset()
     }
 
-    /// - Throws: the failure if it is not one that goes away, or has lasted too long.
-    package mutating func bear(_ failure: CommandFailure, isSilent: Bool) throws(CommandFailure) {
-        // The command was stopped, which the next wait reports. The controllers are not to blame.
+    /// - Throws: the failure, if it is not transient or has lasted too long.
+    package mutating func tolerate(_ failure: CommandFailure, isSilent: Bool) throws(CommandFailure) {
+        // The command was cancelled, which the next wait reports. That is not a controller failure.
         guard !Task.isCancelled else { return }
         let now = environment.time.now.instant
         let isOver = longest.map { now - (since ?? now) >= $0 } ?? false
@@ -164,6 +164,6 @@ package struct Patience {
         since = since ?? now
     }
 
-    /// Longer than any election and restart; then a person has to look.
+    /// Longer than any election or restart. After that, an operator has to investigate.
     package static let longest = Duration.seconds(120)
 }

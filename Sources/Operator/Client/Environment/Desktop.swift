@@ -2,14 +2,14 @@ import Cryptography
 import Domain
 import Ports
 
-/// The operator's own machine, as far as the console and the API need it.
+/// The local facilities that the console and the API need: an HTTP server and a browser.
 package struct Desktop: Sendable {
     package typealias Answer = @Sendable (PageRequest) async -> PageReply
     /// Serves HTTP until the program ends. Returns the port.
     package typealias Serve = @Sendable (_ place: Listener, _ answer: @escaping Answer) async throws(PortError) -> Int
 
     package let serve: Serve
-    /// Shows an address in a browser, if there is one.
+    /// Opens a URL in a browser, if there is one.
     package let open: @Sendable (_ address: String) -> Void
 
     package init(serve: @escaping Serve, open: @escaping @Sendable (_ address: String) -> Void) {
@@ -32,16 +32,16 @@ package struct Listener: Sendable {
     }
 }
 
-/// What a browser or a program asks for.
+/// An HTTP request from a browser or an API client.
 package struct PageRequest: Sendable {
     package let method: String
-    /// Its parts, decoded.
+    /// The percent-decoded path segments.
     package let path: [String]
     package let query: [(name: String, value: String)]
-    /// By their names in small letters.
+    /// Keyed by lowercase name.
     package let headers: [String: String]
     package let body: [UInt8]
-    /// The IP address that it has come from.
+    /// The client's IP address.
     package let peer: String
 
     package init(method: String, target: String, headers: [String: String], body: [UInt8], peer: String = "") {
@@ -51,7 +51,7 @@ package struct PageRequest: Sendable {
         (self.method, self.headers, self.body, self.peer) = (method, headers, body, peer)
     }
 
-    /// Those of the form for a POST, and those of the query otherwise.
+    /// The form fields of a POST, or otherwise the query parameters.
     package var fields: [String: String] {
         let pairs = method == "POST" ? Self.pairs(in: String(decoding: body, as: UTF8.self)) : query
         return Dictionary(pairs.map { ($0.name, $0.value) }) { first, _ in first }
@@ -66,13 +66,13 @@ package struct PageRequest: Sendable {
     }
 }
 
-/// What it gets.
+/// An HTTP response.
 package struct PageReply: Sendable {
     package var status: Int
     package var type: String
     package var headers: [String: String]
     package var body: String
-    /// The pieces with which the body goes on, until this gives `nil`.
+    /// For a streamed response, returns further chunks of the body until it returns `nil`.
     package var more: (@Sendable () async -> String?)?
 
     package init(

@@ -1,20 +1,20 @@
 import Domain
 import Ports
 
-/// The journal of a controller that does not run, read where it lies.
+/// The journal of a stopped controller, read directly from disk.
 package protocol StoppedJournal: Sendable {
-    /// Checks every record, and tells the position of each good one; what `progress` throws ends the check.
+    /// Verifies every record and reports the position of each valid one. An error from `progress` stops the check.
     func verify(_ progress: (JournalPosition) throws(PortError) -> Void) throws(PortError) -> JournalCheck
 
-    /// Writes what is good to a new file, one record a line.
+    /// Writes the valid records to a new file, one per line.
     func export(to path: String) throws(PortError) -> JournalCheck
 
     /// Adds the records of another controller's export, and creates the copy of etcd's journal if there is none.
     ///
-    /// - Returns: how far it goes now.
+    /// - Returns: the position of the last record.
     func seed(from path: String, of controller: ControllerID) throws(PortError) -> JournalPosition
 
-    /// Checks that the journal in the etcd which controller.yaml names goes on where this one ends.
+    /// Checks that the journal in the etcd cluster named by controller.yaml continues where this one ends.
     ///
     /// - Returns: the last record in etcd.
     func verifyContinuation(inEtcdOf configuration: String) async throws(PortError) -> JournalPosition
@@ -22,9 +22,9 @@ package protocol StoppedJournal: Sendable {
 
 /// What a check of a journal found.
 package struct JournalCheck: Hashable, Codable, Sendable {
-    /// Every record up to here is what was written.
+    /// All records up to this position are intact.
     package var lastGood: JournalPosition
-    /// What is wrong after it; `nil` if the whole journal is good.
+    /// The damage after that position; `nil` if the whole journal is intact.
     package var damage: String?
 
     package init(lastGood: JournalPosition, damage: String?) {

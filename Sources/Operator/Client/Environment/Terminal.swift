@@ -1,15 +1,15 @@
 import Glibc
 import Synchronization
 
-/// Where a command writes and, while it has the whole screen, reads keys.
+/// The terminal that a command writes to and, in full-screen mode, reads keys from.
 package protocol CommandTerminal: Sendable {
-    /// Whether a person reads standard output on a terminal that understands ECMA-48.
+    /// Whether standard output is a terminal that supports ECMA-48.
     var isInteractive: Bool { get }
-    /// The same of standard error.
+    /// The same for standard error.
     var isErrorInteractive: Bool { get }
-    /// Of the terminal behind standard output, now.
+    /// The current size of the terminal on standard output.
     var size: ScreenSize { get }
-    /// Why standard output has not taken all that was written; `nil` if it has, or if its reader has left.
+    /// Why a write to standard output failed; `nil` if none did, or if the reader closed the pipe.
     var outputFailure: String? { get }
 
     /// Writes to standard output at once.
@@ -17,20 +17,20 @@ package protocol CommandTerminal: Sendable {
     /// Writes to standard error at once.
     func writeError(_ text: String)
 
-    /// Takes the whole screen, and keys as they are pressed. Only an interactive terminal can.
+    /// Enters full-screen mode with unbuffered input. Requires an interactive terminal.
     func enterScreen()
-    /// Gives everything back as it was.
+    /// Restores the terminal's previous state.
     func leaveScreen()
-    /// What was pressed since the last call; never waits.
+    /// The input since the last call. Never blocks.
     func pressedKeys() -> [UInt8]
-    /// The next line that a person has typed while no screen was taken; never waits.
+    /// The next input line outside full-screen mode. Never blocks.
     func typedLine() -> TypedLine
 }
 
-/// What has come of a line that a person is to type.
+/// The result of polling for an input line.
 package enum TypedLine: Hashable, Sendable {
     case pending
-    /// Without its end.
+    /// Without the line terminator.
     case complete(String)
     /// No more lines will come.
     case ended
@@ -46,7 +46,7 @@ package struct ScreenSize: Hashable, Sendable {
         self.rows = rows
     }
 
-    /// What a terminal that does not say has (VT100).
+    /// The default for a terminal that reports no size (VT100).
     package static let standard = ScreenSize(columns: 80, rows: 24)
 }
 
@@ -54,7 +54,7 @@ package struct ScreenSize: Hashable, Sendable {
 package final class HostTerminal: CommandTerminal {
     package let isInteractive: Bool
     package let isErrorInteractive: Bool
-    /// How the terminal was before the screen was taken.
+    /// The terminal settings from before full-screen mode.
     private let saved = Mutex<termios?>(nil)
     private let failure = Mutex<String?>(nil)
 
@@ -76,14 +76,14 @@ package final class HostTerminal: CommandTerminal {
     package var outputFailure: String? { failure.withLock { $0 } }
 
     package func write(_ text: String) {
-        // A reader such as `head` has all that it wants.
+        // EPIPE is not a failure: a reader such as `head` has read all it needs.
         guard let error = Self.write(text, to: STDOUT_FILENO), error != EPIPE else { return }
         failure.withLock { $0 = $0 ?? String(cString: strerror(error)) }
     }
 
     package func writeError(_ text: String) { _ = Self.write(text, to: STDERR_FILENO) }
 
-    /// - Returns: the number of the error that kept a part from being written.
+    /// - Returns: the `errno` of a failed write.
     private static func write(_ text: String, to file: Int32) -> Int32? {
         var rest = Array(text.utf8)[...]
         while !rest.isEmpty {
@@ -91,7 +91,7 @@ package final class HostTerminal: CommandTerminal {
             if count >= 0 {
                 rest = rest.dropFirst(count)
             } else if errno == EAGAIN {
-                // Node.js and ssh leave pipes that do not wait for their reader.
+                // Node.js and ssh leave pipes in non-blocking mode.
                 var output = pollfd(fd: file, events: Int16(POLLOUT), revents: 0)
                 poll(&output, 1, -1)
             } else if errno != EINTR {
@@ -106,7 +106,7 @@ package final class HostTerminal: CommandTerminal {
         guard tcgetattr(STDIN_FILENO, &settings) == 0 else { return }
         saved.withLock { $0 = settings }
         settings.c_lflag &= ~tcflag_t(ICANON | ECHO | ISIG)
-        // Reading returns at once with what is there.
+        // Make reads return immediately with whatever is available.
         withUnsafeMutableBytes(of: &settings.c_cc) { keys in
             keys[Int(VMIN)] = 0
             keys[Int(VTIME)] = 0
@@ -130,7 +130,7 @@ package final class HostTerminal: CommandTerminal {
     package func typedLine() -> TypedLine {
         var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)
         guard poll(&input, 1, 0) > 0 else { return .pending }
-        // A terminal gives one line at a time, and no longer ones (termios, canonical mode).
+        // In canonical mode, a terminal returns one line per read, of at most this size (termios).
         var bytes = [UInt8](repeating: 0, count: 4096)
         let count = read(STDIN_FILENO, &bytes, bytes.count)
         guard count > 0 else { return .ended }

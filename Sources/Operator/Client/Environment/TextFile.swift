@@ -17,7 +17,7 @@ package enum TextFile {
         }
     }
 
-    /// Writes a whole file, in place of one that is there.
+    /// Writes a whole file, replacing any existing one.
     package static func replace(_ path: String, with text: String, _ access: PEMFile.Access) throws(CommandFailure) {
         try CommandFailure.wrapping { () throws(CryptographyError) in try PEMFile.replace(path, text, access: access) }
     }

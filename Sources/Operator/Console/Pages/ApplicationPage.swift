@@ -2,7 +2,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// One application: what is wrong, what Holdfast did and why, what it waits for, what each choice costs, and what to press.
+/// One application: what is wrong, what Holdfast did and why, what it waits for, and the available actions with their costs.
 struct ApplicationPage {
     let application: ApplicationView
     let status: StatusView
@@ -11,7 +11,7 @@ struct ApplicationPage {
     private var id: ApplicationID { application.application }
 
     var page: Page {
-        let briefing = application.told
+        let briefing = application.effectiveBriefing
         let executions = status.openExecutions.filter { $0.application == id }
         let main: HTML = """
             \(head(briefing))<div class="now">\(decision(briefing))\(each: otherQuestions)\(side)</div>\
@@ -33,14 +33,14 @@ struct ApplicationPage {
             """
     }
 
-    // MARK: What to press
+    // MARK: Actions
 
     private func decision(_ briefing: Briefing) -> HTML {
         guard let waitsFor = briefing.waitsFor else { return "" }
-        // A question ends with the loss of when it was asked; its choices have that of now.
+        // A question's text ends with the loss at the time it was asked, but its choices show the current loss.
         let heading = questions.first { isBriefed($0) }.map { $0.text.replacing(/\?; at most .*/, with: "?") }
         let mark = briefing.need == .patience ? Mark.go : Mark.ask
-        // The command line ends with what it recommends; here that comes first.
+        // The CLI prints its recommendation last; the console shows it first.
         let advised = briefing.choices.filter { $0.command == briefing.next.command }
         let choices = advised + briefing.choices.filter { !advised.contains($0) }
         return """
@@ -51,27 +51,29 @@ struct ApplicationPage {
             """
     }
 
-    /// What goes on as the plan has it is one press. The rest is explained first, and has a reason.
+    /// A choice that continues the plan takes one click. Any other goes through a confirmation page and needs a reason.
     private func choice(_ choice: Briefing.Choice, in briefing: Briefing) -> HTML {
         let parts = choice.text.split(separator: ": ", maxSplits: 1).map(String.init)
         let label = parts.first ?? ""
         let beginsWithName = application.regions.contains { label.hasPrefix("\($0.region) ") }
-        let words: HTML = """
+        let description: HTML = """
             <p><b>\(text: beginsWithName ? label : label.asSentence)</b>\
             \(text: parts.dropFirst().map { ": \($0)" }.joined()).</p>
             """
-        guard let command = choice.command, let order = try? view.action(command) else {
-            return #"<div class="choice">\#(words)</div>"#
+        guard let command = choice.command, let action = try? view.action(command) else {
+            return #"<div class="choice">\#(description)</div>"#
         }
-        let isOnePress =
-            switch order.command {
+        let isOneClick =
+            switch action.command {
             case .answer, .retry: command == briefing.next.command
             case _: false
             }
-        let button = isOnePress ? view.form(order, seen: ConfirmedCost([choice])) : view.asking(order.label, order.text)
-        let isRetry = if case .retry = order.command { isOnePress } else { false }
+        let button =
+            isOneClick
+            ? view.form(action, seen: ConfirmedCost([choice])) : view.confirmationLink(action.label, action.text)
+        let isRetry = if case .retry = action.command { isOneClick } else { false }
         let condition: HTML = "<p>\(text: briefing.next.purpose.asSentence):</p>"
-        return #"<div class="choice">\#(words)\#(condition, if: isRetry)\#(button)\#(view.typed(command))</div>"#
+        return #"<div class="choice">\#(description)\#(condition, if: isRetry)\#(button)\#(view.typed(command))</div>"#
     }
 
     private func next(_ next: Briefing.Next) -> HTML {
@@ -79,7 +81,7 @@ struct ApplicationPage {
         if let place = view.places.page(for: next.command, of: id) {
             return #"<p class="choice">\#(view.link(purpose, to: place))</p>"#
         }
-        let button = (try? view.action(next.command)).map { view.asking($0.label, $0.text) }
+        let button = (try? view.action(next.command)).map { view.confirmationLink($0.label, $0.text) }
         return
             #"<div class="choice"><p>\#(text: purpose): <code>\#(text: next.command)</code></p>\#(maybe: button)</div>"#
     }
@@ -87,16 +89,18 @@ struct ApplicationPage {
     private var questions: [QuestionView] { status.questions.filter { $0.application == id } }
 
     private func isBriefed(_ question: QuestionView) -> Bool {
-        application.told.choices.contains { $0.command.map(CommandText.words) == ["approve", question.id.rawValue] }
+        application.effectiveBriefing.choices.contains {
+            $0.command.map(CommandText.words) == ["approve", question.id.rawValue]
+        }
     }
 
-    /// No cost stands beside these, such as what customers may read, so neither answer is one press.
+    /// These questions, such as approving a customer announcement, show no cost, so both answers need confirmation.
     private var otherQuestions: [HTML] {
         questions.filter { !isBriefed($0) }.map { question in
             """
             <section id="\(text: question.id)" class="answer needed"><p class="wait">\(Mark.ask.html()) Waits for your answer</p>\
-            <h2>\(text: question.text)</h2><div class="choice">\(view.asking("Yes", "approve \(question.id)"))\
-            \(view.asking("No", "reject \(question.id)"))</div></section>
+            <h2>\(text: question.text)</h2><div class="choice">\(view.confirmationLink("Yes", "approve \(question.id)"))\
+            \(view.confirmationLink("No", "reject \(question.id)"))</div></section>
             """
         }
     }
@@ -118,7 +122,7 @@ struct ApplicationPage {
             <section class="side" id="side"><h2>People and orders</h2><ul class="plain">\
             \(maybe: application.onCall.map { "<li>On call: \(text: $0)</li>" })\(each: rows)\(maybe: last)\
             <li>\(view.link("Plan", to: view.places.place(of: .plans, id))) · \
-            \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.asking(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
+            \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.confirmationLink(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
             """
     }
 
@@ -126,8 +130,8 @@ struct ApplicationPage {
 
     private func did(_ briefing: Briefing) -> HTML {
         guard !briefing.did.isEmpty || briefing.service != .served else { return "" }
-        let rows = briefing.did.map { deed -> HTML in
-            "<li><time>\(text: view.times.clock(deed.at))</time><p>\(text: deed.text)</p></li>"
+        let rows = briefing.did.map { event -> HTML in
+            "<li><time>\(text: view.times.clock(event.at))</time><p>\(text: event.text)</p></li>"
         }
         let none: HTML = "<p>No runbook is running.</p>"
         return
@@ -165,18 +169,19 @@ struct ApplicationPage {
             """
     }
 
-    /// A planned move as long as the active region may be able to take part in one, and a failover unless all is well there.
+    /// Offers a planned move while the active region may be able to take part, and a failover unless that region is
+    /// healthy.
     private func moves(to region: RegionView) -> [HTML] {
         let planned: MoveRequest.Kind = region.role == .active ? .failback : .switchover
         let kinds: [MoveRequest.Kind] =
             switch application.regions.first(where: { $0.region == application.activeRegion })?.verdict {
             case nil: [planned]
-            case .healthy: application.told.service == .notServed ? [planned, .failover] : [planned]
+            case .healthy: application.effectiveBriefing.service == .notServed ? [planned, .failover] : [planned]
             case .degraded, .unknown: [planned, .failover]
             case .failed, .unreachable, .isolated: [.failover]
             }
         return kinds.map {
-            "\(view.asking("\($0.act) to it", "\($0.rawValue) \(id) --to \(region.region)", isButton: false)) "
+            "\(view.confirmationLink("\($0.act) to it", "\($0.rawValue) \(id) --to \(region.region)", isButton: false)) "
         }
     }
 }

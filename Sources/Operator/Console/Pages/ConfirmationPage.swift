@@ -2,30 +2,31 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// Before an order that is not simply the plan's next step: what it means, its dry run, and the reason for the journal.
+/// Confirms an action that is not simply the plan's next step: shows its effect and its dry run, and asks for the
+/// reason.
 struct ConfirmationPage {
-    let order: ConsoleAction
-    /// Of a move.
+    let action: ConsoleAction
+    /// Set for a move.
     let dryRun: MoveView?
-    /// Of a drill.
+    /// What a drill changes.
     let changes: [String]
-    /// Where to go back to, and what was written at an earlier try.
+    /// The return path, and the input of a previous attempt.
     let fields: [String: String]
     let view: RenderContext
 
     var page: Page {
         var view = view
         view.here = view.places.own(fields["back"])
-        let choices = order.choices(in: view.sight.status)
-        let act = dryRun.map { pinned($0) } ?? order
+        let choices = action.choices(in: view.polled.status)
+        let act = dryRun.map { pinned($0) } ?? action
         let seen = dryRun.map { ConfirmedCost($0) } ?? (choices.isEmpty ? nil : ConfirmedCost(choices.map(\.choice)))
         let costs = choices.sorted { $0.choice.loss ?? .zero > $1.choice.loss ?? .zero }.map { "\($0): \($1.text)." }
         let lines = (occasion + costs + changes.map { "\($0.asSentence)." }).map { line -> HTML in
             #"<p class="lead strong">\#(text: line)</p>"#
         }
         let form = view.form(act, seen: seen, fields: field, isDenied: dryRun?.denials.isEmpty == false)
-        // What holds for this case comes before the button, and what holds in general after it.
-        let help: HTML = #"<p class="lead" id="help">\#(text: order.help)</p>"#
+        // Details of this case come before the button, general help after it.
+        let help: HTML = #"<p class="lead" id="help">\#(text: action.help)</p>"#
         let isUnexplained = lines.isEmpty && dryRun == nil
         let main: HTML = """
             <section id="head"><h1>\(text: act.label)?</h1>\(each: lines)\(help, if: isUnexplained)</section>\
@@ -35,10 +36,10 @@ struct ConfirmationPage {
         return Page(title: "\(act.label)?", layout: .narrow, main: main, hasFields: true)
     }
 
-    /// What the order answers or ends.
+    /// Describes what the action answers or ends.
     private var occasion: [String] {
-        guard let status = view.sight.status else { return [] }
-        switch order.command {
+        guard let status = view.polled.status else { return [] }
+        switch action.command {
         case .answer(let id, _, _): return status.questions.filter { $0.id == id }.map(\.text)
         case .reviewPlan(let id, _):
             return status.applications.filter { $0.application == id }.map {
@@ -54,14 +55,14 @@ struct ConfirmationPage {
         }
     }
 
-    /// The move goes where its dry run has said.
+    /// Pins the move to the target that its dry run chose.
     private func pinned(_ run: MoveView) -> ConsoleAction {
-        guard order.move?.target == nil, let target = run.target else { return order }
-        return (try? view.action("\(order.text) --to \(target)")) ?? order
+        guard action.move?.target == nil, let target = run.target else { return action }
+        return (try? view.action("\(action.text) --to \(target)")) ?? action
     }
 
     private var field: HTML? {
-        guard let field = order.field else { return nil }
+        guard let field = action.field else { return nil }
         let label = field == .reason ? "Your reason, for the journal" : "To whom, by the name in their certificate"
         return """
             <label>\(text: label)<input name="written" value="\(text: fields["written"] ?? "")" autocomplete="off" required></label>
@@ -71,18 +72,18 @@ struct ConfirmationPage {
     private func run(_ run: MoveView, _ view: RenderContext) -> HTML {
         let lines = MoveText.lines(run).map { line -> HTML in "<li>\(HTML(line))</li>" }
         let accepted =
-            (order.move?.overrides.map(\.meaning) ?? [])
-            + [order.move?.acceptedLoss.map { "up to \($0.text) of writes are lost, should the estimate still grow" }]
+            (action.move?.overrides.map(\.meaning) ?? [])
+            + [action.move?.acceptedLoss.map { "up to \($0.text) of writes are lost, should the estimate still grow" }]
             .compactMap(\.self)
         let warnings = ((run.warnings ?? []) + accepted.map { "You accept that \($0)." }).map { one -> HTML in
             #"<li class="wait strong">\#(text: one)</li>"#
         }
-        // Nothing is to be accepted for a move that would stay denied.
+        // Offer no overrides for a move that would still be denied.
         let options = run.denials.map(Self.acceptance)
         let ways = (options.contains(nil) ? [] : options).compactMap(\.self).unique.map { option -> HTML in
             let meaning = GateOverride(rawValue: String(option.drop { $0 != " " }.dropFirst()))?.meaning
-            let words = "Look again, accepting that \(meaning ?? "these writes are lost")"
-            return "<li>\(view.asking(words, "\(order.text) \(option)", isButton: false))</li>"
+            let label = "Look again, accepting that \(meaning ?? "these writes are lost")"
+            return "<li>\(view.confirmationLink(label, "\(action.text) \(option)", isButton: false))</li>"
         }
         let verdict =
             !run.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it can go" : "it can go, but read this"
@@ -92,7 +93,7 @@ struct ConfirmationPage {
             """
     }
 
-    /// The option that a denial itself names; the console offers no other.
+    /// The override option that the denial itself names. The console offers no others.
     private static func acceptance(of denial: Denial) -> String? {
         denial.reason.firstMatch(of: /--(override|accept-loss) [a-z0-9-]+/).map { String($0.0) }
     }

@@ -2,7 +2,7 @@ import Cryptography
 import Domain
 import Reports
 
-/// The addresses of the console's pages.
+/// The URL paths of the console's pages.
 struct ConsolePaths: Sendable {
     let folder: String
 
@@ -17,10 +17,10 @@ struct ConsolePaths: Sendable {
     func place(of id: ExecutionID) -> String { place(["executions", id.rawValue]) }
     func place(of id: IncidentID) -> String { place(["incidents", id.rawValue]) }
 
-    func place(of screen: ConsoleSection, _ application: ApplicationID? = nil, query: [String: String] = [:]) -> String
+    func place(of section: ConsoleSection, _ application: ApplicationID? = nil, query: [String: String] = [:]) -> String
     {
         let fields = query.sorted(by: <).map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&")
-        return place([screen.rawValue] + [application?.rawValue].compactMap(\.self))
+        return place([section.rawValue] + [application?.rawValue].compactMap(\.self))
             + (query.isEmpty ? "" : "?\(fields)")
     }
 
@@ -28,9 +28,9 @@ struct ConsolePaths: Sendable {
         place(["regions", region.rawValue]) + "?application=\(PercentEncoding.encode(application.rawValue))"
     }
 
-    /// Where an order is explained before it is given.
-    func confirmation(of order: String, back: String, written: String? = nil) -> String {
-        let fields = [("order", order), ("back", back)] + (written.map { [("written", $0)] } ?? [])
+    /// The confirmation page of an action.
+    func confirmation(of action: String, back: String, written: String? = nil) -> String {
+        let fields = [("order", action), ("back", back)] + (written.map { [("written", $0)] } ?? [])
         return place(["confirm"]) + "?" + fields.map { "\($0)=\(PercentEncoding.encode($1))" }.joined(separator: "&")
     }
 
@@ -47,7 +47,7 @@ struct ConsolePaths: Sendable {
         }
     }
 
-    /// What a form says to go back to, if that is a page of the console; else the overview.
+    /// A form's return path if it belongs to the console; otherwise the overview.
     func own(_ place: String?) -> String {
         guard let place, place.hasPrefix(overview), place.wholeMatch(of: /[A-Za-z0-9._~%\/-]+/) != nil else {
             return overview

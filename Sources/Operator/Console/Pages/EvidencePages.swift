@@ -2,7 +2,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-// The pages behind an application's own: all about one execution, and all about one region.
+// The detail pages for one execution and for one region.
 
 extension Page {
     static func execution(_ progress: ExecutionProgress, _ view: RenderContext) -> Page {
@@ -11,11 +11,11 @@ extension Page {
         let lines = [execution.reason].compactMap(\.self) + execution.waitingFor.map { "waits for \($0)" }
         let stuck = execution.steps.filter { [.failed, .inDoubt].contains($0.state) }.flatMap { step in
             ["retry", "skip"].map {
-                view.asking("\($0.asSentence) \(step.id)", "executions \($0) \(execution.id) \(step.id)")
+                view.confirmationLink("\($0.asSentence) \(step.id)", "executions \($0) \(execution.id) \(step.id)")
             }
         }
         let acts: HTML =
-            #"<div class="acts">\#(each: stuck)\#(view.asking("Abort", "executions abort \(execution.id)"))</div>"#
+            #"<div class="acts">\#(each: stuck)\#(view.confirmationLink("Abort", "executions abort \(execution.id)"))</div>"#
         let output = progress.output.map { FollowLog.line($0).plain }.joined(separator: "\n")
         let main: HTML = """
             <section><h1 aria-live="polite">\(text: title)</h1><p class="lead">\
@@ -27,7 +27,7 @@ extension Page {
         return Page(title: title, main: main)
     }
 
-    /// Why a region is judged as it is.
+    /// The evidence for a region's verdict.
     static func region(_ explanation: ExplanationView, of application: ApplicationID?, _ view: RenderContext) -> Page {
         let title = "The evidence about \(explanation.region)"
         let sections = explanation.judgements.filter { application == nil || $0.application == application }.map {

@@ -1,7 +1,7 @@
 import Client
 import Reports
 
-/// A piece of a page. Only what stands in a literal is markup: every text that is put into one stays text.
+/// An HTML fragment. Only string literals are markup; all interpolated text is escaped.
 struct HTML: Sendable, ExpressibleByStringInterpolation {
     struct StringInterpolation: StringInterpolationProtocol {
         fileprivate var markup = ""
@@ -14,7 +14,7 @@ struct HTML: Sendable, ExpressibleByStringInterpolation {
         mutating func appendInterpolation(_ piece: HTML, if isShown: Bool) { if isShown { markup += piece.markup } }
         mutating func appendInterpolation(maybe piece: HTML?) { markup += piece?.markup ?? "" }
 
-        /// In an attribute it must stand between double quotes.
+        /// Inside an attribute, the value must be in double quotes.
         mutating func appendInterpolation(text: some CustomStringConvertible) {
             markup += Document.inHTML(text.description)
         }
@@ -25,7 +25,7 @@ struct HTML: Sendable, ExpressibleByStringInterpolation {
     init(stringLiteral markup: String) { self.markup = markup }
     init(stringInterpolation pieces: StringInterpolation) { markup = pieces.markup }
 
-    /// All below its title.
+    /// The document's body, without its title.
     init(_ document: Document) { markup = document.body }
 
     /// In the colours that it has on a terminal.
@@ -54,7 +54,7 @@ extension Ink {
     }
 }
 
-/// A state as a shape, so that it is never a colour alone.
+/// An icon for a state, so that state is never conveyed by colour alone.
 enum Mark: String {
     case ok, no, go, later, ask
 
@@ -68,7 +68,7 @@ enum Mark: String {
         }
     }
 
-    /// - Parameter word: what it means, where that does not stand beside it.
+    /// - Parameter word: an accessible label, if no text next to the icon explains it.
     /// - Returns: the shape.
     func html(_ word: String? = nil) -> HTML {
         let role: HTML = word.map { #"role="img" aria-label="\#(text: $0)""# } ?? #"aria-hidden="true""#

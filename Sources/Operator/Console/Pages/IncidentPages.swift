@@ -3,7 +3,7 @@ import OperatorAPI
 import Reports
 
 extension Page {
-    /// The open ones, and the latest that are over.
+    /// Open incidents, and the most recently resolved ones.
     static func incidents(_ all: [IncidentView], _ view: RenderContext) -> Page {
         let newest = all.sorted { $0.openedAt > $1.openedAt }
         let (open, over) = (newest.filter { $0.resolvedAt == nil }, newest.filter { $0.resolvedAt != nil })
@@ -30,8 +30,8 @@ extension Page {
         let title = "\(id): \(incident.title)"
         let names = incident.applications.map { one -> HTML in " · \(view.link(one, to: view.places.place(of: one)))" }
         let acknowledge = (try? view.action("incidents ack \(id)")).map { view.form($0) }
-        let orders: HTML =
-            "\(view.asking("Hand over", "incidents hand-over \(id)"))\(view.asking("Resolve", "incidents resolve \(id)"))"
+        let actions: HTML =
+            "\(view.confirmationLink("Hand over", "incidents hand-over \(id)"))\(view.confirmationLink("Resolve", "incidents resolve \(id)"))"
         let entries = incident.timeline.map { entry -> HTML in
             """
             <li><time>\(text: view.times.clock(entry.at))</time>\
@@ -44,7 +44,7 @@ extension Page {
         let main: HTML = """
             <section id="head"><h1>\(text: title)</h1><p class="lead">\(HTML(IncidentText.state(of: incident))) · \
             opened \(text: view.times.both(incident.openedAt))\(each: names)</p><div class="acts">\
-            \(maybe: isOpen && incident.acknowledgedBy == nil ? acknowledge : nil)\(orders, if: isOpen)\
+            \(maybe: isOpen && incident.acknowledgedBy == nil ? acknowledge : nil)\(actions, if: isOpen)\
             <a class="button" href="\(text: view.places.place(of: id))/report">Report</a></div>\(view.off)</section>\
             \(maybe: note)<section class="did" id="timeline"><h2>Timeline</h2><ol>\(each: entries)</ol></section>
             """

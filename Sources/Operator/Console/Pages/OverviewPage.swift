@@ -2,7 +2,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// All applications: first those that need a person, and only the names of those that are well.
+/// All applications: first those that need an operator, then only the names of the healthy ones.
 struct OverviewPage {
     let status: StatusView
     /// A part of the name of an application or of its region.
@@ -11,9 +11,9 @@ struct OverviewPage {
 
     var page: Page {
         guard !status.applications.isEmpty else {
-            let title = view.sight.takesOrders ? "No plan is applied yet" : "No application is known"
+            let title = view.polled.acceptsActions ? "No plan is applied yet" : "No application is known"
             let next: HTML = "<p>Next: <code>holdfast plan apply FILE --reason WHY</code></p>"
-            return Page(title: title, main: "<h1>\(text: title)</h1>\(next, if: view.sight.takesOrders)")
+            return Page(title: title, main: "<h1>\(text: title)</h1>\(next, if: view.polled.acceptsActions)")
         }
         let found = status.applications.filter { one in
             find.isEmpty
@@ -34,9 +34,9 @@ struct OverviewPage {
         return Page(title: headline, main: main)
     }
 
-    /// A question needs a person though the application may be well.
+    /// An open question needs an operator even if the application is healthy.
     private func need(of application: ApplicationView) -> Briefing.Need {
-        question(of: application) == nil ? application.told.need : .action
+        question(of: application) == nil ? application.effectiveBriefing.need : .action
     }
 
     private func question(of application: ApplicationView) -> QuestionView? {
@@ -45,7 +45,9 @@ struct OverviewPage {
 
     private var headline: String {
         let all = status.applications
-        let (needy, unserved) = (all.count { need(of: $0) == .action }, all.count { $0.told.service != .served })
+        let (needy, unserved) = (
+            all.count { need(of: $0) == .action }, all.count { $0.effectiveBriefing.service != .served }
+        )
         if needy > 0 { return "\(needy) of \(all.count) applications need\(needy == 1 ? "s" : "") you" }
         if unserved > 0 { return "Customers may be without \(unserved) of \(all.count) applications" }
         return "Customers can use all \(all.count) applications"
@@ -61,7 +63,7 @@ struct OverviewPage {
         let frozen: HTML? = status.freeze.map {
             """
             <p class="lead"><b class="wait">Everything is frozen</b> by \(text: $0.by): \(text: $0.reason). \
-            \(view.asking("End the freeze", "unfreeze", isButton: false))</p>
+            \(view.confirmationLink("End the freeze", "unfreeze", isButton: false))</p>
             """
         }
         return "<div>\(maybe: frozen)\(each: rows)</div>"
@@ -73,11 +75,11 @@ struct OverviewPage {
             (.served, .ok, "served"), (.unknown, .ask, "in doubt"), (.notServed, .no, "not served"),
         ]
         var (bars, keys, before) = ([HTML](), [HTML](), 0)
-        for (service, mark, words) in kinds {
-            let count = all.count { $0.told.service == service }
+        for (service, mark, label) in kinds {
+            let count = all.count { $0.effectiveBriefing.service == service }
             guard count > 0 else { continue }
             bars.append(#"<rect class="\#(mark.ink.style)" x="\#(text: before)" width="\#(text: count)" height="1"/>"#)
-            keys.append("<li>\(mark.html()) \(text: count) \(text: words)</li>")
+            keys.append("<li>\(mark.html()) \(text: count) \(text: label)</li>")
             before += count
         }
         return """
@@ -87,14 +89,16 @@ struct OverviewPage {
     }
 
     private func section(_ title: String, _ mark: Mark, _ applications: [ApplicationView]) -> HTML {
-        let rows = applications.sorted { ($0.told.rank, $0.application) < ($1.told.rank, $1.application) }.map {
+        let rows = applications.sorted {
+            ($0.effectiveBriefing.rank, $0.application) < ($1.effectiveBriefing.rank, $1.application)
+        }.map {
             one -> HTML in
-            let told = one.told
-            let detail = question(of: one)?.text ?? told.wrong.first ?? told.waitsFor ?? ""
+            let briefing = one.effectiveBriefing
+            let detail = question(of: one)?.text ?? briefing.wrong.first ?? briefing.waitsFor ?? ""
             return """
                 <li>\(mark.html())\(view.link(one.application, to: view.places.place(of: one.application)))\
-                <p>\(text: told.headline). <span class="soft">\(text: detail)</span></p>\
-                <span class="soft">\(text: told.since.map { TimeText.short(status.at - $0) } ?? "")</span></li>
+                <p>\(text: briefing.headline). <span class="soft">\(text: detail)</span></p>\
+                <span class="soft">\(text: briefing.since.map { TimeText.short(status.at - $0) } ?? "")</span></li>
                 """
         }
         return

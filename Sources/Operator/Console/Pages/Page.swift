@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// What one page has to say, and the frame around it: where one is, how old the page is, and what has come of an order.
+/// A page's content and its frame: navigation, the age of the data, and the outcome of the last action.
 struct Page {
     enum Layout: String {
         case wide
@@ -11,18 +11,18 @@ struct Page {
         case app
     }
 
-    /// It says the state, so that the tab does too.
+    /// States the status, so that the browser tab shows it too.
     var title: String
     var layout = Layout.wide
     var main: HTML
     /// Whether live.js keeps it fresh.
     var isLive = true
-    /// Whether people write in it: then it is not loaded again without scripts.
+    /// Whether the page has input fields. If so, it is not reloaded when scripts are disabled.
     var hasFields = false
     /// Whether live.js fetches it every few seconds, and not each second.
     var refreshesSlowly = false
-    /// Why it lacks its facts.
-    var trouble: String?
+    /// Why the page's data could not be loaded.
+    var failure: String?
 
     func reply(_ status: Int, _ view: RenderContext) -> PageReply {
         let gone: HTML = """
@@ -34,9 +34,9 @@ struct Page {
         let top: HTML = """
             <a class="skip" href="#main">To the content</a>
             <div id="top">\(bar(view))<div id="alarm" role="alert">\(maybe: alarm(view))</div>\
-            <div role="status">\(maybe: view.press.map(Self.said))</div></div>\(gone, if: isLive)
+            <div role="status">\(maybe: view.submission.map(Self.outcome))</div></div>\(gone, if: isLive)
             """
-        let warning = view.sight.takesOrders ? "" : view.sight.isStale ? "No news: " : "No quorum: "
+        let warning = view.polled.acceptsActions ? "" : view.polled.isStale ? "No news: " : "No quorum: "
         return reply(status, view.places, top: top, warning: warning)
     }
 
@@ -66,7 +66,7 @@ struct Page {
     }
 
     private func bar(_ view: RenderContext) -> HTML {
-        let open = view.sight.status?.openIncidents.count ?? 0
+        let open = view.polled.status?.openIncidents.count ?? 0
         return """
             <div class="bar"><a href="\(text: view.places.overview)">Holdfast</a><nav aria-label="Pages">\
             <a href="\(text: view.places.overview)" data-keys="g a">Applications</a>\
@@ -77,49 +77,49 @@ struct Page {
             """
     }
 
-    /// Always a time, since a page without scripts stays as it was loaded.
+    /// Always an absolute time, because a page without scripts does not update.
     private func age(_ view: RenderContext) -> HTML {
-        guard let status = view.sight.status else { return #"<p class="fresh bad">No news</p>"# }
-        let style: HTML = !view.sight.takesOrders ? "bad" : isLive ? "" : "soft"
+        guard let status = view.polled.status else { return #"<p class="fresh bad">No news</p>"# }
+        let style: HTML = !view.polled.acceptsActions ? "bad" : isLive ? "" : "soft"
         let who: HTML = #" <span class="soft who">· from \#(text: status.controller)</span>"#
         return #"<p class="fresh \#(style)"><time>\#(text: view.times.clock(status.at))</time>\#(who)</p>"#
     }
 
-    /// Its figures change each second, so screen readers are told only that it has come.
+    /// Its numbers change every second, so screen readers announce only its appearance.
     private func alarm(_ view: RenderContext) -> HTML? {
-        let sight = view.sight
-        guard !sight.takesOrders else {
-            return trouble.map { #"<p class="alarm"><b>This page is not up to date:</b> \#(text: $0)</p>"# }
+        let polled = view.polled
+        guard !polled.acceptsActions else {
+            return failure.map { #"<p class="alarm"><b>This page is not up to date:</b> \#(text: $0)</p>"# }
         }
-        guard let status = sight.status, !sight.isStale else {
-            let since: HTML? = sight.status.map { " This is how it was at \(text: view.times.clock($0.at))." }
-            let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(sight.age))</span>"#
+        guard let status = polled.status, !polled.isStale else {
+            let since: HTML? = polled.status.map { " This is how it was at \(text: view.times.clock($0.at))." }
+            let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(polled.age))</span>"#
             return """
-                <div class="alarm" id="stale"><b>No controller has answered\(lasting, if: sight.status != nil).</b>\(maybe: since) \
+                <div class="alarm" id="stale"><b>No controller has answered\(lasting, if: polled.status != nil).</b>\(maybe: since) \
                 If most controllers are down, the fences close within seconds, and nothing moves. If your own network is well, \
-                run <code>systemctl start holdfast-controller</code> on their hosts.\(Self.why(sight.failures))</div>
+                run <code>systemctl start holdfast-controller</code> on their hosts.\(Self.why(polled.failures))</div>
                 """
         }
-        let since = status.trouble.map { " since \(view.times.clock($0.since))" } ?? ""
+        let since = status.outage.map { " since \(view.times.clock($0.since))" } ?? ""
         return """
             <div class="alarm" id="alone"><b>No decisions are possible\(text: since).</b> \
             Nothing moves, and nothing can be ordered, until most controllers and their store answer. To see which are there: \
-            <code>holdfast controllers</code>\(Self.why([status.trouble?.reason ?? "no controller leads"]))</div>
+            <code>holdfast controllers</code>\(Self.why([status.outage?.reason ?? "no controller leads"]))</div>
             """
     }
 
-    /// They would fill a phone.
+    /// Collapsed, because the reasons would fill a phone's screen.
     private static func why(_ reasons: [String]) -> HTML {
         "\("<details><summary>Why</summary>\(HTML.list(reasons))</details>", if: !reasons.isEmpty)"
     }
 
-    private static func said(_ press: ActionDispatcher.Press) -> HTML {
-        let line: HTML = "<code>\(text: press.order.line)</code>"
-        return switch press.outcome {
-        case .onItsWay: #"<p class="said taken">\#(Mark.go.html()) <b>On its way:</b> \#(line)</p>"#
+    private static func outcome(_ submission: ActionDispatcher.Submission) -> HTML {
+        let line: HTML = "<code>\(text: submission.action.line)</code>"
+        return switch submission.outcome {
+        case .pending: #"<p class="said taken">\#(Mark.go.html()) <b>On its way:</b> \#(line)</p>"#
         case .done(let message, let time):
             #"<p class="said taken">\#(Mark.ok.html()) <b>Done at \#(text: TimeText(now: time).clock(time)):</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
-        case .failed(let message), .heldBack(let message):
+        case .failed(let message), .withheld(let message):
             #"<p class="said">\#(Mark.no.html()) <b>\#(text: message)</b><br>You had pressed: \#(line)</p>"#
         }
     }
@@ -136,17 +136,18 @@ extension Page {
         return Page(title: "Sign in", layout: .narrow, main: main, isLive: false)
     }
 
-    /// After a press that was not passed on.
+    /// Shown after an action that was not sent.
     static func undone(_ reason: String, written: String, way: HTML) -> Page {
         let kept: HTML = #"<p class="lines">You had written: \#(text: written)</p>"#
         let main: HTML = "<h1>Nothing was done</h1><p>\(text: reason).</p>\(kept, if: !written.isEmpty)<p>\(way)</p>"
         return Page(title: "Nothing was done", layout: .narrow, main: main, isLive: false)
     }
 
-    /// In place of a page that cannot be made now. It becomes that page as soon as it can; one that is open takes only its alarm.
+    /// A placeholder for a page that cannot be rendered now. It is replaced as soon as possible; a page that is already
+    /// open takes only its alert.
     static func missing(_ reason: String, _ view: RenderContext) -> Page {
         let title = "This cannot be shown now"
         let main: HTML = "<h1>\(text: title)</h1><p>\(view.link("To the applications", to: view.places.overview))</p>"
-        return Page(title: title, main: main, trouble: reason)
+        return Page(title: title, main: main, failure: reason)
     }
 }

@@ -5,25 +5,25 @@ import HTTPAPI
 import OperatorAPI
 import Reports
 
-/// Who looks at which page, and what the console knows just now. It makes what can be pressed there.
+/// The session, the current page and the latest status. It renders the page's links and buttons.
 struct RenderContext: Sendable {
     let places: ConsolePaths
-    /// Of the session.
+    /// The session's CSRF token.
     let token: String
     /// What the operator's certificate allows.
     let role: OperatorRole
     /// The `holdfast` command, which parses the command line behind each button.
     let root: any ParsableCommand.Type
-    /// Where an order leads back to.
+    /// The path to return to after an action.
     var here: String
-    var sight = PolledStatus()
-    /// The order that has led here.
-    var press: ActionDispatcher.Press?
+    var polled = PolledStatus()
+    /// The action that redirected to this page.
+    var submission: ActionDispatcher.Submission?
 
-    /// The reason of an order that is one press.
-    static let pressed = "pressed in the console"
+    /// The reason recorded for a one-click action.
+    static let oneClickReason = "pressed in the console"
 
-    var times: TimeText { TimeText(now: sight.status?.at ?? Timestamp(milliseconds: 0)) }
+    var times: TimeText { TimeText(now: polled.status?.at ?? Timestamp(milliseconds: 0)) }
 
     func action(_ text: String) throws(CommandFailure) -> ConsoleAction { try ConsoleAction(text, root: root) }
 
@@ -31,42 +31,46 @@ struct RenderContext: Sendable {
         #"<a href="\#(text: place)">\#(text: text)</a>"#
     }
 
-    /// A button that gives the order. The order is its id, so that live.js never turns it into the button of another.
+    /// A button that submits the action. The action is its element id, so that live.js never turns it into another
+    /// action's button.
     ///
     /// - Parameters:
-    ///   - order: what it does.
-    ///   - seen: the cost that stands beside it.
-    ///   - fields: where the person writes the reason or the text; without them the reason is that it was pressed.
-    ///   - isDenied: whether it cannot be given now. What was written stays in the form.
+    ///   - action: what the button does.
+    ///   - seen: the cost displayed next to it.
+    ///   - fields: the inputs for the reason or text. Without them, a default reason is recorded.
+    ///   - isDenied: whether the action is currently denied. The form keeps its input.
     /// - Returns: its form.
-    func form(_ order: ConsoleAction, seen: ConfirmedCost? = nil, fields: HTML? = nil, isDenied: Bool = false) -> HTML {
+    func form(_ action: ConsoleAction, seen: ConfirmedCost? = nil, fields: HTML? = nil, isDenied: Bool = false) -> HTML
+    {
         let hidden: [(String, String?)] = [
-            ("token", token), ("key", RandomSecret.make()), ("order", order.text), ("back", here),
+            ("token", token), ("key", RandomSecret.make()), ("order", action.text), ("back", here),
             ("seen", seen?.field),
-            ("written", fields == nil ? Self.pressed : nil),
+            ("written", fields == nil ? Self.oneClickReason : nil),
         ]
         let inputs = hidden.compactMap { name, value -> HTML? in
             value.map { #"<input type="hidden" name="\#(text: name)" value="\#(text: $0)">"# }
         }
-        let isAllowed = order.command.needs <= role
+        let isAllowed = action.command.needs <= role
         let lack: HTML =
-            #"<p class="off">This needs the role \#(text: order.command.needs.rawValue); your certificate may only \#(text: role.rawValue).</p>"#
+            #"<p class="off">This needs the role \#(text: action.command.needs.rawValue); your certificate may only \#(text: role.rawValue).</p>"#
         return """
-            <form id="\(text: order.words.joined(separator: "."))" method="post" action="\(text: places.place(["order"]))">\
+            <form id="\(text: action.words.joined(separator: "."))" method="post" action="\(text: places.place(["order"]))">\
             \(each: inputs)\(maybe: fields)\
-            <button\(" disabled", if: isDenied || !isAllowed || !sight.takesOrders)>\(text: order.label)</button>\
+            <button\(" disabled", if: isDenied || !isAllowed || !polled.acceptsActions)>\(text: action.label)</button>\
             \(lack, if: !isAllowed)</form>
             """
     }
 
-    /// A link to the page that explains the order and asks for its reason.
-    func asking(_ label: String, _ order: String, isButton: Bool = true) -> HTML {
-        let place = places.confirmation(of: order, back: here)
+    /// A link to the action's confirmation page.
+    func confirmationLink(_ label: String, _ action: String, isButton: Bool = true) -> HTML {
+        let place = places.confirmation(of: action, back: here)
         return #"<a \#(#"class="button" "#, if: isButton)href="\#(text: place)">\#(text: label) …</a>"#
     }
 
     func typed(_ command: String) -> HTML { #"<p class="soft typed">or type <code>\#(text: command)</code></p>"# }
 
-    /// Why the buttons are off.
-    var off: HTML { "\(#"<p class="off">No order can be taken right now: see above.</p>"#, if: !sight.takesOrders)" }
+    /// Explains why the buttons are disabled.
+    var off: HTML {
+        "\(#"<p class="off">No order can be taken right now: see above.</p>"#, if: !polled.acceptsActions)"
+    }
 }

@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// The steps of an execution as bars on one clock. Tries that have failed are hatched.
+/// An execution's steps as bars on a common time axis. Failed attempts are hatched.
 struct RunbookBars {
     let execution: ExecutionView
     let view: RenderContext

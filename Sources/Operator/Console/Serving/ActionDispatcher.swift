@@ -3,28 +3,28 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// Carries out what people press: once, and only if it costs what they have read.
+/// Executes console actions at most once, and only if the cost is still what the operator saw.
 actor ActionDispatcher {
-    /// What has come of a press.
+    /// The outcome of a submitted action.
     enum Outcome: Sendable {
-        case onItsWay
+        case pending
         case done(String, at: Timestamp)
-        /// The controllers have refused it, or it is not known what they did.
+        /// The controllers refused it, or the outcome is unknown.
         case failed(String)
         /// It was not sent.
-        case heldBack(String)
+        case withheld(String)
     }
 
-    struct Press: Sendable {
-        let order: ConsoleAction
-        var outcome = Outcome.onItsWay
+    struct Submission: Sendable {
+        let action: ConsoleAction
+        var outcome = Outcome.pending
     }
 
     private let cluster: Cluster
     private let poller: StatusPoller
     private let environment: CommandEnvironment
     /// The oldest first.
-    private var presses: [(key: String, press: Press, work: Task<Void, Never>)] = []
+    private var submissions: [(key: String, submission: Submission, work: Task<Void, Never>)] = []
 
     init(_ cluster: Cluster, _ poller: StatusPoller, in environment: CommandEnvironment) {
         self.cluster = cluster
@@ -33,43 +33,45 @@ actor ActionDispatcher {
     }
 
     /// - Parameters:
-    ///   - order: what was pressed.
-    ///   - key: of the form; a form that is sent again gets what came of the first time.
-    ///   - seen: `nil` where no cost stood beside the button.
-    /// - Returns: what has come of it within a moment.
-    func take(_ order: ConsoleAction, key: String, seen: ConfirmedCost?) async -> Outcome {
-        if press(key) == nil {
-            let work = Task { note(await carryOut(order, seen: seen), of: key) }
-            presses = presses.suffix(Self.mostKept - 1) + [(key, Press(order: order), work)]
+    ///   - action: the submitted action.
+    ///   - key: the form's idempotency key. A resubmitted form gets the outcome of the first submission.
+    ///   - seen: the cost displayed next to the button, if any.
+    /// - Returns: the outcome after a short wait.
+    func take(_ action: ConsoleAction, key: String, seen: ConfirmedCost?) async -> Outcome {
+        if submission(key) == nil {
+            let work = Task { note(await execute(action, seen: seen), of: key) }
+            submissions = submissions.suffix(Self.mostKept - 1) + [(key, Submission(action: action), work)]
         }
-        let work = presses.first { $0.key == key }?.work
+        let work = submissions.first { $0.key == key }?.work
         _ = await environment.result(within: .seconds(3)) { await work?.value }
-        return press(key)?.outcome ?? .onItsWay
+        return submission(key)?.outcome ?? .pending
     }
 
-    func press(_ key: String) -> Press? { presses.first { $0.key == key }?.press }
+    func submission(_ key: String) -> Submission? { submissions.first { $0.key == key }?.submission }
 
     private func note(_ outcome: Outcome, of key: String) {
-        if let index = presses.firstIndex(where: { $0.key == key }) { presses[index].press.outcome = outcome }
+        if let index = submissions.firstIndex(where: { $0.key == key }) {
+            submissions[index].submission.outcome = outcome
+        }
     }
 
-    private func carryOut(_ order: ConsoleAction, seen: ConfirmedCost?) async -> Outcome {
+    private func execute(_ action: ConsoleAction, seen: ConfirmedCost?) async -> Outcome {
         do throws(CommandFailure) {
-            if let seen, let objection = try await objection(to: order, seen: seen) { return .heldBack(objection) }
-            let answer = try await cluster.send(order.command)
-            _ = await poller.sight(isRenewed: true)
+            if let seen, let objection = try await objection(to: action, seen: seen) { return .withheld(objection) }
+            let answer = try await cluster.send(action.command)
+            _ = await poller.latest(isRenewed: true)
             return .done(answer.message, at: environment.now)
         } catch {
             return .failed(error.message)
         }
     }
 
-    private func objection(to order: ConsoleAction, seen: ConfirmedCost) async throws(CommandFailure) -> String? {
-        if let move = order.move { return seen.objection(to: ConfirmedCost(try await cluster.dryRun(move))) }
+    private func objection(to action: ConsoleAction, seen: ConfirmedCost) async throws(CommandFailure) -> String? {
+        if let move = action.move { return seen.objection(to: ConfirmedCost(try await cluster.dryRun(move))) }
         guard let status = try? await cluster.ask(.status) else {
             return "The controllers cannot tell now what it would cost"
         }
-        let choices = order.choices(in: status).map(\.choice)
+        let choices = action.choices(in: status).map(\.choice)
         return choices.isEmpty
             ? "Things have changed, and this is no longer asked" : seen.objection(to: ConfirmedCost(choices))
     }
@@ -78,12 +80,12 @@ actor ActionDispatcher {
 }
 
 extension Cluster {
-    /// One that is denied has its denials.
+    /// A denied move is returned with its denials instead of being thrown.
     func dryRun(_ move: MoveRequest) async throws(CommandFailure) -> MoveView {
-        var order = move
-        order.dryRun = true
+        var request = move
+        request.dryRun = true
         do throws(CommandFailure) {
-            let answer = try await send(.move(order))
+            let answer = try await send(.move(request))
             guard case .move(let view) = answer.body else { throw .otherVersion }
             return view
         } catch {

@@ -6,40 +6,40 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// Answers a browser: lets it in, finds the page, and passes on what is pressed.
+/// The console's request handler: authenticates browsers, routes to pages, and dispatches actions.
 final class Console: Sendable {
-    let entrance: ConsoleAuth
+    let auth: ConsoleAuth
     private let cluster: Cluster
     private let root: any ParsableCommand.Type
     private let environment: CommandEnvironment
     let poller: StatusPoller
-    private let desk: ActionDispatcher
+    private let dispatcher: ActionDispatcher
 
     init(_ cluster: Cluster, root: any ParsableCommand.Type, in environment: CommandEnvironment) {
         self.cluster = cluster
         self.root = root
         self.environment = environment
-        entrance = ConsoleAuth(time: environment.time)
+        auth = ConsoleAuth(time: environment.time)
         poller = StatusPoller(cluster, in: environment)
-        desk = ActionDispatcher(cluster, poller, in: environment)
+        dispatcher = ActionDispatcher(cluster, poller, in: environment)
     }
 
     func answer(_ request: PageRequest) async -> PageReply {
-        var reply = if let refusal = await entrance.refusal(of: request) { refusal } else { await route(request) }
+        var reply = if let refusal = await auth.refusal(of: request) { refusal } else { await route(request) }
         reply.headers.merge(Self.guards) { own, _ in own }
         return reply
     }
 
     private func route(_ request: PageRequest) async -> PageReply {
         let (path, isPost) = (Array(request.path.dropFirst()), request.method == "POST")
-        let places = ConsolePaths(folder: entrance.folder)
+        let places = ConsolePaths(folder: auth.folder)
         switch path {
         case ["console.css"]: return Self.file(String(cString: holdfast_console_style()), "text/css")
         case ["live.js"]: return Self.file(String(cString: holdfast_console_script()), "text/javascript")
         case ["sign-in"] where isPost: return await signIn(request, places)
         case _: break
         }
-        guard let session = await entrance.session(of: request) else { return Page.signIn(places).reply(401, places) }
+        guard let session = await auth.session(of: request) else { return Page.signIn(places).reply(401, places) }
         var view = RenderContext(
             places: places,
             token: session.token,
@@ -51,18 +51,18 @@ final class Console: Sendable {
             guard path == ["order"], ConsoleAuth.same(request.fields["token"], session.token) else {
                 return .text(403, "this form is not one of the console's own; nothing was done")
             }
-            return await order(request.fields, view)
+            return await submit(request.fields, view)
         }
-        view.sight = await poller.sight()
+        view.polled = await poller.latest()
         if path == ["alarm"] {
-            return view.sight.takesOrders ? .text(200, "") : Page(title: "", main: "").reply(200, view)
+            return view.polled.acceptsActions ? .text(200, "") : Page(title: "", main: "").reply(200, view)
         }
-        if let key = request.fields["said"] { view.press = await desk.press(key) }
+        if let key = request.fields["said"] { view.submission = await dispatcher.submission(key) }
         return await show(path, request.fields, view)
     }
 
     private func signIn(_ request: PageRequest, _ places: ConsolePaths) async -> PageReply {
-        switch await entrance.signIn(with: request.fields["code"] ?? "") {
+        switch await auth.signIn(with: request.fields["code"] ?? "") {
         case .admitted(let cookie):
             var reply = PageReply.seeOther(places.overview)
             reply.headers["set-cookie"] = cookie
@@ -75,7 +75,7 @@ final class Console: Sendable {
     // MARK: Pages
 
     private func show(_ path: [String], _ fields: [String: String], _ view: RenderContext) async -> PageReply {
-        // A page that is fetched each second would rather say that it is late.
+        // A page that is polled every second should report a delay rather than hang.
         let limit = Duration.seconds(path.count > 2 || path.first.flatMap(ConsoleSection.init) != nil ? 20 : 3)
         let reply = await environment.result(within: limit) { [self] in
             do throws(CommandFailure) { return try await find(path, fields, view) } catch {
@@ -97,7 +97,7 @@ final class Console: Sendable {
         _ fields: [String: String],
         _ view: RenderContext
     ) async throws(CommandFailure) -> PageReply {
-        guard let status = view.sight.status else {
+        guard let status = view.polled.status else {
             throw CommandFailure(.noQuorumOrLeader, "no controller has answered yet")
         }
         let name = path.dropFirst().first ?? ""
@@ -124,23 +124,23 @@ final class Console: Sendable {
                 as: "\(name)-days.csv"
             )
         case ("confirm", 1):
-            let order = try view.action(fields["order"] ?? "")
+            let action = try view.action(fields["order"] ?? "")
             var dryRun: MoveView?
-            if let move = order.move { dryRun = try await cluster.dryRun(move) }
-            let changes = try await changes(by: order.command)
-            page = ConfirmationPage(order: order, dryRun: dryRun, changes: changes, fields: fields, view: view).page
+            if let move = action.move { dryRun = try await cluster.dryRun(move) }
+            let changes = try await changes(by: action.command)
+            page = ConfirmationPage(action: action, dryRun: dryRun, changes: changes, fields: fields, view: view).page
         case (let first?, let count):
-            guard let screen = ConsoleSection(rawValue: first), count <= 2 else {
+            guard let section = ConsoleSection(rawValue: first), count <= 2 else {
                 throw CommandFailure(.usage, "there is no such page")
             }
-            page = try await screen.page(path.dropFirst().first, fields, from: cluster, view)
+            page = try await section.page(path.dropFirst().first, fields, from: cluster, view)
         }
         return page.reply(200, view)
     }
 
     /// What a drill changes, and how that is undone.
-    private func changes(by order: OperatorCommand) async throws(CommandFailure) -> [String] {
-        guard case .drill(let id, let application, _) = order else { return [] }
+    private func changes(by command: OperatorCommand) async throws(CommandFailure) -> [String] {
+        guard case .drill(let id, let application, _) = command else { return [] }
         return try await cluster.ask(.drills).first { $0.drill == id && $0.application == application }?.changes ?? []
     }
 
@@ -153,30 +153,30 @@ final class Console: Sendable {
         return Self.download(file == "report.md" ? document.markdown : document.html, as: "\(id)-\(file)")
     }
 
-    // MARK: Orders
+    // MARK: Actions
 
-    private func order(_ fields: [String: String], _ viewpoint: RenderContext) async -> PageReply {
+    private func submit(_ fields: [String: String], _ viewpoint: RenderContext) async -> PageReply {
         var view = viewpoint
         view.here = view.places.own(fields["back"])
         let written = (fields["written"] ?? "").replacing("\r\n", with: "\n")
         var (status, complaint, again) = (400, "The form is incomplete", view.here)
         do throws(CommandFailure) {
-            let order = try ConsoleAction(fields["order"] ?? "", written: written, root: root)
+            let action = try ConsoleAction(fields["order"] ?? "", written: written, root: root)
             if let key = fields["key"], key.count == 64 {
-                let outcome = await desk.take(order, key: key, seen: ConfirmedCost(field: fields["seen"]))
-                guard case .heldBack(let why) = outcome else {
+                let outcome = await dispatcher.take(action, key: key, seen: ConfirmedCost(field: fields["seen"]))
+                guard case .withheld(let why) = outcome else {
                     return .seeOther("\(view.here)?said=\(PercentEncoding.encode(key))")
                 }
                 (status, complaint) = (409, why)
-                if order.move != nil {
-                    again = view.places.confirmation(of: order.text, back: view.here, written: written)
+                if action.move != nil {
+                    again = view.places.confirmation(of: action.text, back: view.here, written: written)
                 }
             }
         } catch {
             complaint = error.message
         }
-        view.sight = await poller.sight()
-        let kept = written == RenderContext.pressed ? "" : written
+        view.polled = await poller.latest()
+        let kept = written == RenderContext.oneClickReason ? "" : written
         return Page.undone(complaint, written: kept, way: view.link("Look again", to: again)).reply(status, view)
     }
 
@@ -190,7 +190,7 @@ final class Console: Sendable {
         return reply
     }
 
-    /// With `no-referrer` browsers would not name the origin of a form.
+    /// The referrer policy is not `no-referrer`, because browsers would then omit a form's origin.
     private static let guards = [
         "content-security-policy": """
         default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; form-action 'self'; \

@@ -5,9 +5,10 @@ import HTTPAPI
 import OperatorAPI
 import Reports
 
-/// What a button does. It is a command line, read as the command line reads it, so it does the same as the command beside it.
+/// What a button does. It is a command line that the CLI's own parser reads, so it does the same as the command shown
+/// next to it.
 struct ConsoleAction: Sendable {
-    /// Without `holdfast`, and without what the person writes.
+    /// The arguments, without `holdfast` and without the operator's input.
     let words: [String]
     let command: OperatorCommand
     /// As it would be typed.
@@ -16,7 +17,7 @@ struct ConsoleAction: Sendable {
     let help: String
     let field: Field?
 
-    /// What a person writes for it.
+    /// The input that the operator provides.
     enum Field: Sendable {
         case reason
         /// The last argument.
@@ -24,10 +25,10 @@ struct ConsoleAction: Sendable {
     }
 
     /// - Parameters:
-    ///   - text: a command line; a reason in it is left out.
-    ///   - written: the reason or the text, where it has one.
+    ///   - text: a command line. Any reason in it is dropped.
+    ///   - written: the reason or text, if the command takes one.
     ///   - root: the `holdfast` command, which parses the text.
-    /// - Throws: if it is no order, or what was written is wrong.
+    /// - Throws: if it is not a mutating command, or the input is invalid.
     init(_ text: String, written: String = "WHY", root: any ParsableCommand.Type) throws(CommandFailure) {
         words = CommandText.words(of: text)
         field =
@@ -46,32 +47,32 @@ struct ConsoleAction: Sendable {
         do { parsed = try root.parseAsRoot(words + rest) } catch {
             throw CommandFailure(.usage, root.message(for: error))
         }
-        guard let order = (parsed as? any OperatorCommandSource)?.order else {
+        guard let request = (parsed as? any OperatorCommandSource)?.request else {
             throw CommandFailure(.usage, "the console has no button for holdfast \(text): type it")
         }
         let configuration = type(of: parsed).configuration
-        command = order
+        command = request
         line = (["holdfast"] + (words + rest).map(ShellText.word)).joined(separator: " ")
         help = "\(configuration.abstract) \(configuration.discussion.prefix { $0 != "\n" })"
     }
 
     var text: String { words.joined(separator: " ") }
 
-    var move: MoveRequest? { if case .move(let order) = command { order } else { nil } }
+    var move: MoveRequest? { if case .move(let request) = command { request } else { nil } }
 
-    /// Where it is one side of a choice that is open now: for several applications, if it ends the freeze of all.
+    /// The open choices that this action selects. Ending a cluster-wide freeze is a choice of several applications.
     func choices(in status: StatusView?) -> [(application: ApplicationID, choice: Briefing.Choice)] {
         status?.choices(selectedBy: words) ?? []
     }
 
-    /// On its button: the act, never "OK".
+    /// The button's label. It names the action, and is never "OK".
     var label: String {
         switch command {
         case .answer(_, let isApproved, _): isApproved ? "Yes, go on" : "No, do not go on"
         case .retry(_, let step, _): "Retry \(step)"
         case .skip(_, let step, _): "Skip \(step)"
         case .abort(let execution, _): "Abort the runbook \(execution)"
-        case .move(let order): "\(order.kind.act) \(order.application)\(order.target.map { " to \($0)" } ?? "")"
+        case .move(let move): "\(move.kind.act) \(move.application)\(move.target.map { " to \($0)" } ?? "")"
         case .freeze(let application, _, _): "Freeze \(application?.rawValue ?? "all applications")"
         case .unfreeze(let application, _): "End the freeze of \(application?.rawValue ?? "all applications")"
         case .declare(let application, let region, _): "Declare \(application) active in \(region)"

@@ -4,12 +4,12 @@ import Domain
 import HTTPAPI
 import Ports
 
-/// Keeps everybody out of the console but the browsers that its operator has let in: other users of the machine, and other sites.
+/// Admits only the browsers that the operator has signed in, and keeps out other local users and other websites.
 actor ConsoleAuth {
     /// A browser that has signed in.
     struct Session: Sendable {
         fileprivate let cookie = RandomSecret.make()
-        /// Its forms carry it, and no other site can know it.
+        /// The CSRF token in its forms, which no other site can know.
         let token = RandomSecret.make()
     }
 
@@ -19,7 +19,7 @@ actor ConsoleAuth {
         case tooMany
     }
 
-    /// All pages stand below it, and the cookie is good only there: cookies know no ports.
+    /// A secret path prefix for all pages. The cookie is scoped to it, because cookies are not isolated by port.
     let folder = String(RandomSecret.make().prefix(32))
     /// How many browsers have signed in.
     private(set) var entered = 0
@@ -27,21 +27,22 @@ actor ConsoleAuth {
     private var host: String?
     private var code: String?
     private var sessions: [Session] = []
-    private var mistakes: [Instant] = []
+    private var failures: [Instant] = []
 
     init(time: any TimeSource) { self.time = time }
 
-    /// An address that lets one browser in. The code stands after `#`, which browsers send nowhere. An older one is void.
+    /// A single-use sign-in URL, which invalidates the previous one. The code is in the fragment, which browsers never
+    /// send.
     func invite(at port: Int) -> String {
         let (host, code) = ("127.0.0.1:\(port)", RandomSecret.make())
         (self.host, self.code) = (host, code)
         return "http://\(host)/\(folder)/#\(code)"
     }
 
-    /// Why a request is not even looked at; `nil` if it is.
+    /// The response that rejects a request outright; `nil` if it may proceed.
     func refusal(of request: PageRequest) -> PageReply? {
         let advice = "open the address that holdfast console has printed"
-        // A site can make its own name lead to 127.0.0.1.
+        // Guards against DNS rebinding: a site can point its own name at 127.0.0.1.
         guard let host, request.headers["host"] == host else { return .text(421, "wrong host or port: \(advice)") }
         guard Self.same(request.path.first, folder) else { return .text(404, "there is nothing here: \(advice)") }
         guard ["GET", "HEAD", "POST"].contains(request.method) else { return .text(405, "only GET and POST") }
@@ -51,19 +52,19 @@ actor ConsoleAuth {
         return nil
     }
 
-    /// Takes the code, or the whole address.
+    /// Accepts the code or the whole URL.
     func signIn(with typed: String) -> Attempt {
         let now = time.now.instant
-        mistakes.removeAll { now - $0 >= .seconds(60) }
-        guard mistakes.count < Self.mostMistakes else { return .tooMany }
-        let told = typed.split(separator: "#").last?.filter { !$0.isWhitespace }
-        guard let code, Self.same(told.map { String($0) }, code) else {
-            mistakes.append(now)
+        failures.removeAll { now - $0 >= .seconds(60) }
+        guard failures.count < Self.maxFailures else { return .tooMany }
+        let presented = typed.split(separator: "#").last?.filter { !$0.isWhitespace }
+        guard let code, Self.same(presented.map { String($0) }, code) else {
+            failures.append(now)
             return .wrongCode
         }
         let session = Session()
         self.code = nil
-        sessions = sessions.suffix(Self.mostSessions - 1) + [session]
+        sessions = sessions.suffix(Self.maxSessions - 1) + [session]
         entered += 1
         return .admitted(cookie: "holdfast=\(session.cookie); Path=/\(folder)/; HttpOnly; SameSite=Strict")
     }
@@ -73,9 +74,9 @@ actor ConsoleAuth {
         return sessions.first { session in cookies.contains { Self.same($0, "holdfast=\(session.cookie)") } }
     }
 
-    static func same(_ told: String?, _ secret: String) -> Bool { Secret(told ?? "") == Secret(secret) }
+    static func same(_ presented: String?, _ secret: String) -> Bool { Secret(presented ?? "") == Secret(secret) }
 
-    /// In a minute.
-    private static let mostMistakes = 10
-    private static let mostSessions = 32
+    /// Per minute.
+    private static let maxFailures = 10
+    private static let maxSessions = 32
 }

@@ -1,7 +1,7 @@
 import Client
 import Domain
 
-/// A document for people, which can be written as Markdown and as HTML. Its texts are plain: nothing in them is markup.
+/// A document that can be rendered as Markdown or HTML. Its strings are plain text, never markup.
 package struct Document: Hashable, Sendable {
     enum Span: Hashable, Sendable {
         case text(String)
@@ -22,7 +22,7 @@ package struct Document: Hashable, Sendable {
     }
 
     package var title: String
-    /// All below the title.
+    /// The content after the title.
     var blocks: [Block]
 }
 
@@ -53,7 +53,7 @@ extension Document {
             case .text(let text):
                 text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { escape(String($0)) }
                     .joined(separator: "<br>")
-            // There even code cannot have a bare `|` (4.10).
+            // In a table, even code must escape `|` (4.10).
             case .code(let text): inTable ? code(text).backslashing("|") : code(text)
             }
         }.joined()
@@ -64,7 +64,7 @@ extension Document {
         inOneLine(text).backslashing("\\`*_[]<>#|~&")
     }
 
-    /// Between fences that no line can close (4.5).
+    /// A code block, with a fence that none of its lines can close (4.5).
     private static func printed(_ lines: [String]) -> String {
         let fence = String(repeating: "`", count: max(3, (lines.map(longestRunOfBackticks).max() ?? 0) + 1))
         return "\(fence)text\n\(lines.map { $0 + "\n" }.joined())\(fence)\n"
@@ -74,7 +74,7 @@ extension Document {
         text.unicodeScalars.split { $0 != "`" }.map(\.count).max() ?? 0
     }
 
-    /// Between more backticks than the text has in a row (6.3).
+    /// A code span, delimited by more backticks than the longest run in the text (6.3).
     private static func code(_ text: String) -> String {
         let text = inOneLine(text)
         let fence = String(repeating: "`", count: longestRunOfBackticks(in: text) + 1)
@@ -88,7 +88,7 @@ extension Document {
 }
 
 extension Document {
-    /// One page that needs no other file.
+    /// A self-contained HTML page.
     package var html: String {
         let title = Self.inHTML(title)
         return """
@@ -114,7 +114,7 @@ extension Document {
             """
     }
 
-    /// The HTML of all below the title.
+    /// The HTML of the content after the title.
     package var body: String { blocks.map(Self.html).joined(separator: "\n") }
 
     private static func html(_ block: Block) -> String {
@@ -159,6 +159,6 @@ extension Document {
 }
 
 extension String {
-    /// As the beginning of a sentence. Names keep their spelling, so it is only for Holdfast's own words.
+    /// Capitalised. Use it only for Holdfast's own text, because names must keep their spelling.
     package var asSentence: String { prefix(1).uppercased() + dropFirst() }
 }

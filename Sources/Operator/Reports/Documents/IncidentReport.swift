@@ -2,23 +2,24 @@ import Client
 import Domain
 import OperatorAPI
 
-/// What happened in an incident, for those who were not there and for the review. People add the cause and the actions.
+/// The incident report, for the post-incident review and for those who were not involved. Its authors add the root
+/// cause and the action items.
 package struct IncidentReport {
     let incident: IncidentView
-    /// What was run because of it, oldest first.
+    /// The executions that it triggered, oldest first.
     let executions: [ExecutionView]
     /// What their hooks printed.
     let output: [ExecutionID: [OutputLine]]
     let histories: [ObjectivesHistoryView]
     /// The applications as they are now.
     let applications: [ApplicationView]
-    /// What was promised because of it.
+    /// Its action items.
     let actions: [PromisedAction]
 
     package var document: Document {
         Document(
             title: "\(incident.id): \(incident.title)",
-            blocks: summary + impact + timeline + recovery + trouble + review + afterwards
+            blocks: summary + impact + timeline + recovery + problems + review + afterwards
         )
     }
 
@@ -78,9 +79,10 @@ package struct IncidentReport {
             "\(execution.outcome?.text.plain ?? "still under way")\(took)\(execution.reason.map { ": \($0)" } ?? "")"
         let rows = execution.steps.map { step -> [Document.Prose] in
             let outputs = step.outputs.sorted { $0.key < $1.key }.map { "\($0)=\($1)" }
-            let words = ([step.reason].compactMap { $0 } + outputs).filter { !$0.isEmpty }.joined(separator: "; ")
+            let details = ([step.reason].compactMap { $0 } + outputs).filter { !$0.isEmpty }.joined(separator: "; ")
             return [
-                [.text("\(step.id)")], [.text(step.state.text.plain)], [.text(step.took?.text ?? "–")], [.text(words)],
+                [.text("\(step.id)")], [.text(step.state.text.plain)], [.text(step.took?.text ?? "–")],
+                [.text(details)],
             ]
         }
         return [
@@ -90,7 +92,7 @@ package struct IncidentReport {
         ] + execution.steps.flatMap { printed(by: $0, of: execution) }
     }
 
-    /// As much as stays in the journal, so that every controller gives the same report at any time.
+    /// Limited to what the journal retains, so that every controller produces the same report at any time.
     private func printed(by step: StepView, of execution: ExecutionView) -> [Document.Block] {
         let lines = output[execution.id, default: []].filter { $0.step == step.id }
         return Set(lines.map(\.attempt)).sorted().flatMap { attempt -> [Document.Block] in
@@ -102,8 +104,8 @@ package struct IncidentReport {
         }
     }
 
-    /// What to look at first in the review.
-    private var trouble: [Document.Block] {
+    /// The failed and slow steps, which the review should examine first.
+    private var problems: [Document.Block] {
         let steps = executions.flatMap { execution in
             execution.steps.map { (name: "\($0.id) of \(execution.id)", step: $0) }
         }

@@ -3,9 +3,9 @@ import Domain
 import OperatorAPI
 import Runbook
 
-/// A plan as the document that people act by, sign and file. What they need at night comes first.
+/// A plan as a document to follow, sign and file. What on-call needs during an incident comes first.
 package struct PlanDocument {
-    /// What only a controller knows of a plan.
+    /// The facts about a plan that only a controller knows.
     package struct Record {
         package var applied: PlanView
         var review: FollowUpsView.Review?
@@ -15,7 +15,7 @@ package struct PlanDocument {
     let plan: Plan
     /// The file that the plan was read from; `nil` for one from the controllers.
     let source: String?
-    /// What the plan's author accepts.
+    /// The risks that the plan's author accepts.
     let risks: [Finding]
     let date: Timestamp
     /// `nil` where no controller was asked.
@@ -40,13 +40,13 @@ package struct PlanDocument {
     }
 
     private var opening: [Document.Block] {
-        let words = "Holdfast carries out this plan. The document is made from "
+        let text = "Holdfast carries out this plan. The document is made from "
         let remedy = ": to change it, change that file and make it again with "
         let facts: [Document.Prose] =
             [[.text("Date: \(date.day)")], [.text("Owner: \(plan.owner ?? "none is named")")]] + standing
         guard let source else { return [.list(facts)] }
         return [
-            .paragraph([.text(words), .code(source), .text(remedy), .code("holdfast plan render"), "."]), .list(facts),
+            .paragraph([.text(text), .code(source), .text(remedy), .code("holdfast plan render"), "."]), .list(facts),
         ]
     }
 
@@ -116,7 +116,7 @@ package struct PlanDocument {
 
     // MARK: Scenarios
 
-    /// What goes wrong, and apart from that what is only done by plan.
+    /// Failure scenarios first, then those that only run on request.
     private var scenarios: [Document.Block] {
         let failures = plan.scenarios.filter { !$0.when.verdicts.isEmpty }
         let others = plan.scenarios.filter(\.when.verdicts.isEmpty)
@@ -128,7 +128,7 @@ package struct PlanDocument {
             + others.flatMap { ScenarioChapter($0, of: plan).blocks(under: $0.heading) }
     }
 
-    // MARK: People
+    // MARK: Communication
 
     private var communication: [Document.Block] {
         let rows = plan.communications.channels.map { channel -> [Document.Prose] in
@@ -140,7 +140,7 @@ package struct PlanDocument {
         return [.heading(2, "Communication plan"), rows.isEmpty ? none : table] + messages + team
     }
 
-    /// Who is told what while customers are without the application.
+    /// Who is notified of what during an outage.
     private var messages: [Document.Block] {
         let rows = PlannedMessage.all(of: plan).map { message -> [Document.Prose] in
             [[.text(message.after)], [.text(message.to)], [.text(message.text)]]
@@ -188,15 +188,15 @@ package struct PlanDocument {
         return [heading, items.isEmpty ? .paragraph([.code("holdfast plan lint"), " warns of none."]) : .list(items)]
     }
 
-    // MARK: Words
+    // MARK: Descriptions
 
-    /// What a kind does, and with what; not where its keys are.
+    /// Describes a kind and its parameters, omitting the paths of key files.
     private static func meaning(_ name: String, _ entry: CatalogEntry?, _ parameters: Parameters) -> Document.Prose {
         let values = parameters.filter { !$0.key.hasSuffix("_file") }.sorted { $0.key < $1.key }.map { key, value in
             "\(key): \(value.shown.replacing(/\{\{\s*(?:region\.endpoints\.)?([^}]*?)\s*\}\}/) { "<\($0.1)>" })"
         }
-        let words = entry.map { $0.meaning + (values.isEmpty ? "" : " ") } ?? "\(name) "
-        return [.text(words)] + codes(values)
+        let text = entry.map { $0.meaning + (values.isEmpty ? "" : " ") } ?? "\(name) "
+        return [.text(text)] + codes(values)
     }
 
     private static func codes(_ texts: [String]) -> Document.Prose {
@@ -238,7 +238,7 @@ extension Parameter {
 }
 
 extension PlanDocument {
-    /// The notes of lint that stand beside its warnings.
+    /// The lint notes that are listed as risks alongside the warnings.
     package static func notableRisks(among findings: [Finding]) -> [Finding] {
         findings.filter { $0.severity == .note && $0.code == .primaryInRegion }
     }

@@ -1,6 +1,6 @@
 import Domain
 
-/// One message of an outage, as its plan has it.
+/// One notification that the plan sends during an outage.
 package struct PlannedMessage: Encodable {
     /// Since the beginning of the outage.
     package let after: String
@@ -43,7 +43,7 @@ package struct PlannedMessage: Encodable {
         }
         let last = communications.postMortem == nil ? "that it is over" : "that it is over, with a summary"
         let end = staff.isEmpty ? [] : [PlannedMessage(after: "at the end", to: everyone, text: last)]
-        let order = timed.enumerated().sorted { ($0.element.0, $0.offset) < ($1.element.0, $1.offset) }
-        return order.map(\.element.1) + ends + end
+        let sorted = timed.enumerated().sorted { ($0.element.0, $0.offset) < ($1.element.0, $1.offset) }
+        return sorted.map(\.element.1) + ends + end
     }
 }

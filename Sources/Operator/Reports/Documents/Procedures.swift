@@ -1,6 +1,7 @@
 import Domain
 
-/// What people do in every scenario of a plan: before, when it is stuck, afterwards, and when Holdfast is not there.
+/// The operator procedures common to all scenarios: when paged, when a runbook is stuck, afterwards, and without
+/// Holdfast.
 struct Procedures {
     let plan: Plan
 
@@ -63,10 +64,10 @@ struct Procedures {
             ],
             ["Update this plan, apply it, and say so: ", .code("holdfast plan review \(name) \(Self.reason)"), "."],
         ]
-        return [.heading(2, "After a recovery"), .list(items)] + wayHome
+        return [.heading(2, "After a recovery"), .list(items)] + failback
     }
 
-    private var wayHome: [Document.Block] {
+    private var failback: [Document.Block] {
         guard moves, let home = plan.home else { return [] }
         let promotions = plan.scenarios.filter(\.movesRegion).flatMap(\.runbook).filter {
             $0.action.databaseAction == .promote

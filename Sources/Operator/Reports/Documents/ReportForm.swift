@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// What can be written about an incident, by its media type.
+/// The documents available for an incident, by media type.
 package enum ReportForm: String, CaseIterable {
     case markdown = "text/markdown"
     case html = "text/html"
@@ -24,7 +24,7 @@ package enum ReportForm: String, CaseIterable {
 }
 
 extension IncidentReport {
-    /// Asks the controllers for all that belongs to the incident.
+    /// Fetches everything related to the incident from the controllers.
     package init(of view: IncidentView, from cluster: Cluster, at now: Timestamp) async throws(CommandFailure) {
         let end = view.resolvedAt ?? now
         let executions = try await cluster.ask(.executions).filter { execution in

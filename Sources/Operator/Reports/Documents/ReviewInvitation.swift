@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// A proposal for the review of an incident as an iCalendar (RFC 5545), which calendars and mail programs open.
+/// A proposed post-incident review as an iCalendar file (RFC 5545), for calendar and mail clients.
 struct ReviewInvitation {
     let incident: IncidentView
     let contacts: [Contact]
@@ -18,14 +18,14 @@ struct ReviewInvitation {
         return day + .seconds(14 * 3600)
     }
 
-    /// With guests it invites them, in the name of whoever leads the work or else of the first one (RFC 5546, 3.2.2).
+    /// If there are attendees, the organiser is the incident commander, or else the first attendee (RFC 5546, 3.2.2).
     var text: String {
-        // Plans of several applications may have the same person.
+        // Several applications' plans may list the same contact.
         let guests = contacts.enumerated().filter { index, contact in
             contact.email != nil && !contacts[..<index].contains { $0.email == contact.email }
         }.map(\.element)
         let host = guests.first { $0.id.rawValue == incident.commander?.rawValue } ?? guests.first
-        let people = guests.map { guest in
+        let attendees = guests.map { guest in
             let answer = guest == host ? "PARTSTAT=ACCEPTED" : "PARTSTAT=NEEDS-ACTION;RSVP=TRUE"
             return "ATTENDEE;ROLE=REQ-PARTICIPANT;\(answer);\(Self.address(of: guest))"
         }
@@ -38,7 +38,9 @@ struct ReviewInvitation {
                 "DTSTAMP:\(Self.stamp(now))", "DTSTART:\(Self.stamp(time))", "DURATION:PT1H",
                 "SUMMARY:\(Self.escaped("Review of \(incident.id): \(incident.title)"))",
                 "DESCRIPTION:\(Self.escaped(report))",
-            ] + (host.map { ["ORGANIZER;\(Self.address(of: $0))"] } ?? []) + people + ["END:VEVENT", "END:VCALENDAR"]
+            ] + (host.map { ["ORGANIZER;\(Self.address(of: $0))"] } ?? []) + attendees + [
+                "END:VEVENT", "END:VCALENDAR",
+            ]
         return lines.map { Self.folded($0) + "\r\n" }.joined()
     }
 
@@ -56,7 +58,7 @@ struct ReviewInvitation {
             .joined(separator: "\\n")
     }
 
-    /// A line has at most 75 bytes; the rest goes on in the next, after a blank.
+    /// Lines are limited to 75 bytes; a continuation line starts with a space.
     private static func folded(_ line: String) -> String {
         var (text, length) = ("", 0)
         for scalar in line.unicodeScalars {

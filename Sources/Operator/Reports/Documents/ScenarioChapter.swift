@@ -1,14 +1,15 @@
 import Domain
 import Runbook
 
-/// One scenario in the plan's document: how people know it, what they type, what happens then, and how they do it without Holdfast.
+/// One scenario in the plan document: its trigger, the commands to run, its steps, and the manual procedure without
+/// Holdfast.
 struct ScenarioChapter {
     private let plan: Plan
     private let scenario: Scenario
-    private let words: StepWords
+    private let descriptions: StepDescriptions
 
     init(_ scenario: Scenario, of plan: Plan) {
-        (self.plan, self.scenario, words) = (plan, scenario, StepWords(of: scenario, in: plan))
+        (self.plan, self.scenario, descriptions) = (plan, scenario, StepDescriptions(of: scenario, in: plan))
     }
 
     func blocks(under heading: String) -> [Document.Block] {
@@ -16,11 +17,11 @@ struct ScenarioChapter {
         return [.heading(3, heading)] + sentence + [.list(actions)] + steps
     }
 
-    // MARK: What people do
+    // MARK: Operator actions
 
     private var actions: [Document.Prose] {
         let changes = scenario.movesRegion ? [] : scenario.changes.map { [Document.Span.text("The step \($0.text).")] }
-        return [trigger, order].compactMap { $0 } + changes + [[.text(duration)]]
+        return [trigger, manualStart].compactMap { $0 } + changes + [[.text(duration)]]
     }
 
     private var trigger: Document.Prose? {
@@ -44,7 +45,7 @@ struct ScenarioChapter {
         ]
     }
 
-    private var order: Document.Prose? {
+    private var manualStart: Document.Prose? {
         guard let command else { return nil }
         return ["To start it yourself: ", .code("\(command) --reason \"…\""), "."]
             + (command.hasPrefix("holdfast drill") ? [] : [" Add ", .code("--dry-run"), " to look first."])
@@ -52,10 +53,11 @@ struct ScenarioChapter {
 
     /// `nil` where no command runs these steps.
     private var command: String? {
-        let (application, order) = (plan.application, Attribution(by: "", reason: ""))
+        let (application, attribution) = (plan.application, Attribution(by: "", reason: ""))
         guard scenario.movesRegion else { return "holdfast run \(application) \(scenario.id)" }
         let moves: [(String, FailoverCause)] = [
-            ("failover", .failover(order)), ("switchover", .switchover(order)), ("failback", .failback(order)),
+            ("failover", .failover(attribution)), ("switchover", .switchover(attribution)),
+            ("failback", .failback(attribution)),
         ]
         let move = moves.first { plan.movingScenario(for: $0.1)?.runbook == scenario.runbook }
         let drill = plan.drills.first { $0.scenario == scenario.id }
@@ -90,7 +92,8 @@ struct ScenarioChapter {
     }
 
     private func row(of step: Step) -> [Document.Prose] {
-        let condition = step.condition.map { [" Only if ", .code(words.filled($0)), "."] as Document.Prose } ?? []
+        let condition =
+            step.condition.map { [" Only if ", .code(descriptions.filled($0)), "."] as Document.Prose } ?? []
         let early: Document.Prose =
             step.prepares == true ? [" A planned move does it while customers can still write."] : []
         let tries = step.retry.attempts > 1 ? "after \(step.retry.attempts) tries " : ""
@@ -101,8 +104,8 @@ struct ScenarioChapter {
             case .compensate: "what was done is undone"
             }
         return [
-            [.text(step.id.rawValue)], [.text(words.sentence(of: step))] + condition + early,
-            [.text(tries + consequence)], words.byHand(step) ?? ["–"],
+            [.text(step.id.rawValue)], [.text(descriptions.sentence(of: step))] + condition + early,
+            [.text(tries + consequence)], descriptions.byHand(step) ?? ["–"],
         ]
     }
 }

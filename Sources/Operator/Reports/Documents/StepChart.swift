@@ -1,7 +1,7 @@
 import Domain
 import Runbook
 
-/// The steps of a runbook as a chart: each stands right of those that it needs.
+/// A runbook's steps as a chart, with each step to the right of its dependencies.
 struct StepChart: Hashable, Sendable {
     private struct Box: Hashable, Sendable {
         let name: String
@@ -10,7 +10,7 @@ struct StepChart: Hashable, Sendable {
     }
 
     private let boxes: [Box]
-    /// By their places among the boxes. A need that follows from another one is left out.
+    /// Indices into `boxes`. Transitively implied dependencies are omitted.
     private let arrows: [Arrow]
 
     private struct Arrow: Hashable, Sendable {
@@ -22,12 +22,12 @@ struct StepChart: Hashable, Sendable {
     init(_ steps: [Step]) {
         let graph = StepGraph(steps)
         let places = Dictionary(zip(steps.map(\.id), steps.indices), uniquingKeysWith: { first, _ in first })
-        let order = graph.sorted.compactMap { places[$0] }.map { steps[$0] }
+        let sorted = graph.sorted.compactMap { places[$0] }.map { steps[$0] }
         var columns: [StepID: Int] = [:]
-        for step in order { columns[step.id] = (step.needs.compactMap { columns[$0] }.max() ?? -1) + 1 }
-        // Right beside the first that needs it: short arrows cross no boxes.
+        for step in sorted { columns[step.id] = (step.needs.compactMap { columns[$0] }.max() ?? -1) + 1 }
+        // Place each step next to its first dependant, because short arrows cross no boxes.
         var latest: [StepID: Int] = [:]
-        for step in order.reversed() {
+        for step in sorted.reversed() {
             let column = latest[step.id] ?? columns[step.id] ?? 0
             columns[step.id] = column
             for need in step.needs { latest[need] = min(latest[need] ?? column, column - 1) }
@@ -82,7 +82,7 @@ struct StepChart: Hashable, Sendable {
             """
     }
 
-    /// In pixels, for a font whose letters are all as wide.
+    /// In pixels, for a monospaced font.
     private static let letter = 9
     private static let margin = 10
     private static let gap = 36

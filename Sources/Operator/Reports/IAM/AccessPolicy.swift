@@ -2,7 +2,7 @@ import AgentFile
 import ConfigurationFile
 import Domain
 
-/// What a program may do in AWS, as IAM reads it.
+/// An AWS IAM policy document.
 package struct AccessPolicy: Encodable {
     struct Statement: Encodable, Hashable {
         let effect = "Allow"
@@ -34,7 +34,7 @@ package struct AccessPolicy: Encodable {
         allow(service, actions, on: [resource])
     }
 
-    /// Allows actions of one service on resources; more of the same resources go into one statement.
+    /// Allows actions of one service on resources. Actions on the same resources are merged into one statement.
     mutating func allow(_ service: String, _ actions: [String], on resources: [String]) {
         let names = actions.map { "\(service):\($0)" }
         if let index = statements.firstIndex(where: { $0.resources == resources && $0.condition == nil }) {
@@ -46,7 +46,7 @@ package struct AccessPolicy: Encodable {
 }
 
 extension AccessPolicy {
-    /// What each controller needs: to change the plan's records, and no others.
+    /// The policy for controllers: they may change the plan's DNS records and no others.
     package static func controllers(of plan: Plan) -> AccessPolicy {
         var policy = AccessPolicy()
         for group in plan.dns where group.uses.kind == .route53 {
@@ -66,7 +66,7 @@ extension AccessPolicy {
             guard group.isSteered else { continue }
             policy.allow("route53", ["ListHealthChecks", "CreateHealthCheck"], on: "*")
             policy.allow("route53", ["GetHealthCheckStatus"], on: "arn:aws:route53:::healthcheck/*")
-            // Route 53 reads the alarm with the rights of who makes the health check.
+            // Route 53 reads the alarm with the permissions of the health check's creator.
             policy.allow("cloudwatch", ["DescribeAlarms"], on: "*")
             policy.allow(
                 "cloudwatch",
@@ -77,7 +77,7 @@ extension AccessPolicy {
         return policy.inPartition(of: plan)
     }
 
-    /// What an agent needs: for what its file names, as far as the plan uses it.
+    /// The policy for an agent: the resources in its configuration that the plan uses.
     package static func agent(_ agent: AgentResources, in plan: Plan) -> AccessPolicy {
         var policy = AccessPolicy()
         policy.allowChecks(of: plan)
@@ -131,8 +131,8 @@ extension AccessPolicy {
         return policy.inPartition(of: plan)
     }
 
-    /// China, GovCloud and Europe's own cloud have other names for everything. Plans may call their regions as they like, so those of the
-    /// resources come first.
+    /// China, GovCloud and the European Sovereign Cloud have their own ARN partitions. Plans may name their regions
+    /// freely, so the resources' regions come first.
     private func inPartition(of plan: Plan) -> AccessPolicy {
         let own = statements.flatMap(\.resources).compactMap {
             $0.split(separator: ":", omittingEmptySubsequences: false).dropFirst(3).first
@@ -159,7 +159,7 @@ extension AccessPolicy {
         allow("cloudwatch", ["GetMetricStatistics"], on: "*")
         let arn = { (region: String?, instance: String) in "arn:aws:rds:\(region ?? "*"):*:db:\(instance.lowercased())"
         }
-        // A long name is cut short before the time is added to it.
+        // A long name is truncated before the timestamp is appended.
         let kept = rds.own.instance.count > 39 ? "\(rds.own.instance.prefix(38))*" : "\(rds.own.instance)-*"
         let places =
             [rds.own.instance, kept].map { arn(rds.shared.region, $0) }
@@ -168,7 +168,7 @@ extension AccessPolicy {
         if roles.contains(.promote) {
             allow("rds", ["PromoteReadReplica", "ModifyDBInstance", "AddTagsToResource"], on: places)
         }
-        // After a promotion, people may have the old instance rejoin by hand.
+        // After a promotion, an operator may rejoin the old instance manually.
         guard roles.contains(.rejoin) || roles.contains(.promote) && rds.own.source != nil else {
             return
         }
@@ -176,7 +176,7 @@ extension AccessPolicy {
         allow("rds", actions, on: places)
         // The new replica is given the old instance's parameter group.
         allow("rds", ["ModifyDBInstance"], on: "arn:aws:rds:\(rds.shared.region ?? "*"):*:pg:*")
-        // It also names groups of subnets and parameters.
+        // The call also references subnet groups and parameter groups.
         allow("rds", ["CreateDBInstanceReadReplica"], on: "*")
     }
 
@@ -230,7 +230,7 @@ extension AccessPolicy {
         if let id = service.cloudFront?.own.distribution {
             let more = action == .moveAlias ? ["AssociateAlias"] : ["CreateInvalidation", "GetInvalidation"]
             allow("cloudfront", ["GetDistribution"] + more, on: "arn:aws:cloudfront::*:distribution/\(id)")
-            // Also on the distribution that has the name now, which no file names.
+            // Also needed on the distribution that currently has the alias, which no file names.
             if action == .moveAlias {
                 allow("cloudfront", ["UpdateDistribution"], on: "arn:aws:cloudfront::*:distribution/*")
             }
@@ -243,7 +243,8 @@ extension AccessPolicy {
         )
     }
 
-    /// One that lies in another bucket. Without the right to list that, a manifest that is missing looks forbidden.
+    /// For a manifest in another bucket. Without permission to list that bucket, a missing manifest is reported as
+    /// access denied.
     private mutating func allow(_ actions: [String], onManifestOf service: ServiceDefinition) {
         guard let manifest = service.s3?.own.manifest else { return }
         allow("s3", actions, on: "arn:aws:s3:::\(manifest)")

@@ -4,7 +4,7 @@ import Domain
 import YAML
 
 extension AgentResources {
-    /// The names that it has of a kind; of hooks none, since their commands need no rights.
+    /// The resource names of one kind. Hooks are omitted, because their commands need no permissions.
     func names(of noun: AgentNoun) -> [String] {
         switch noun {
         case .hook: []
@@ -27,7 +27,7 @@ extension AgentResources {
         throw CommandFailure(.failed, "\(path) is no agent.yaml: holdfast-agent --check --config \(path) says why")
     }
 
-    /// Why nothing below a key of the file would get rights, though people expect it.
+    /// Explains why the entries under this key would unexpectedly get no permissions.
     private static func complaint(about key: String) -> String? {
         if key == "application" { return "this is a plan; write the agent.yaml of an agent after --agent" }
         guard !sections.contains(key) else { return nil }

@@ -2,8 +2,9 @@ import AgentFile
 import Domain
 
 extension Plan {
-    /// What steps and checks name and agents' files lack, so that these agents get no rights for it. A step that always runs in one region
-    /// needs one of the agents only, since their files do not say where they are.
+    /// Resources that steps and checks reference but agents' files lack, so that those agents get no permissions for
+    /// them. A step that always runs in one region needs only one matching agent, because the files do not state their
+    /// region.
     package func namesWithoutRights(among agents: [(file: String, agent: AgentResources)]) -> [Finding] {
         var known: Set<NamedThing> = []
         return namedThings.filter { known.insert($0.thing).inserted }.flatMap { thing, isEverywhere, path in
@@ -24,7 +25,8 @@ extension Plan {
         let name: String
     }
 
-    /// Where each stands, and whether the agents of every region in which the application can run need it.
+    /// Each resource with its location in the plan, and whether the agents of every region that can run the application
+    /// need it.
     private var namedThings: [(thing: NamedThing, isEverywhere: Bool, path: PlanPath)] {
         func named(_ step: AgentStep?, _ parameters: Parameters, at path: PlanPath) -> (NamedThing, Bool, PlanPath)? {
             guard let noun = step?.subject, noun != .hook, let name = parameters[noun.rawValue]?.scalarText else {

@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// Agents as lines.
+/// Renders agents as text.
 package enum AgentText {
     /// The list, for a terminal of that width.
     package static func lines(_ agents: [AgentStateView], within columns: Int?) -> [StyledText] {
@@ -34,7 +34,7 @@ package enum AgentText {
         return parts.isEmpty ? "–" : parts.joined(", ")
     }
 
-    /// One a line.
+    /// One lease per line.
     private static func leases(of agent: AgentStateView) -> [StyledText] {
         guard !agent.leases.isEmpty else { return ["–"] }
         return agent.leases.map { lease in
@@ -55,7 +55,7 @@ package enum AgentText {
         }
     }
 
-    /// What an operator has to know about the agent: fences that cannot keep their bound, checks that are down, warn or cannot be run.
+    /// Problems of the agent: fences that cannot meet their time bound, and checks that are down, warn or cannot run.
     package static func notes(of agent: AgentStateView) -> [StyledText] {
         let defects = agent.fences.compactMap { fence in
             fence.defect.map {
@@ -87,7 +87,7 @@ package enum AgentText {
 extension CensusView.Check {
     package var name: String { "\(application)/\(check)" }
 
-    package var words: String {
+    package var outageText: String {
         "of \(subject) is down at \(down) of \(reported)\(badFor.map { ", for \(TimeText.short($0))" } ?? ""): \(summary)"
     }
 }

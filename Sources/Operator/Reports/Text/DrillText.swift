@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// Drills as lines.
+/// Renders drills as text.
 package enum DrillText {
     package static func lines(_ drills: [DrillView], _ times: TimeText) -> [StyledText] {
         guard !drills.isEmpty else { return [StyledText("no plan has drills", .faint)] }
@@ -38,7 +38,7 @@ package enum DrillText {
         return (last.outcome?.text ?? StyledText("running", .accent)) + StyledText(" (\(last.execution))", .faint)
     }
 
-    /// When the next one is due, or what keeps a due one from starting.
+    /// When the next run is due, or what blocks a due run.
     package static func next(_ drill: DrillView, _ times: TimeText) -> StyledText {
         if let region = drill.away { return StyledText("in \(region), moves back", .accent) }
         let overdue = drill.isOverdue ? StyledText("overdue; ", .bad) : StyledText()

@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// Executions as lines.
+/// Renders executions as text.
 package enum ExecutionText {
     package static func lines(_ executions: [ExecutionView]) -> [StyledText] {
         executions.isEmpty ? [StyledText("no executions", .faint)] : table(executions).lines()
@@ -143,7 +143,8 @@ extension StepView.State {
 }
 
 extension StepView {
-    /// What follows a step's name and state: tries, time, reason, and its question's command.
+    /// The details after a step's name and state: attempts, duration, reason, and the command that answers its
+    /// question.
     package var details: StyledText {
         var details: [StyledText] = []
         if attempt > 1 { details.append(StyledText("try \(attempt)")) }
@@ -155,7 +156,7 @@ extension StepView {
         return details.joined(", ")
     }
 
-    /// How far its undoing is; `nil` where nothing is undone.
+    /// The state of its compensation; `nil` if there is none.
     package var undoing: StyledText? {
         compensation.map { state in
             let why = compensationReason.flatMap { $0.isEmpty ? nil : StyledText(": \($0)") } ?? ""

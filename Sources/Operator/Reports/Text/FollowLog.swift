@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// The news of an execution since the last look, as lines that are only ever appended.
+/// Turns the changes of an execution between polls into an append-only log.
 package struct FollowLog: Hashable, Sendable {
     private struct Known: Hashable, Sendable {
         var state: StepView.State
@@ -14,13 +14,13 @@ package struct FollowLog: Hashable, Sendable {
     private var known: [String: Known] = [:]
     private let isUnderWay: Bool
     private var isBegun = false
-    /// What it last waited for, while only a person could end that.
+    /// What it was last waiting for, while that needed an operator.
     private var awaited: [String] = []
 
     /// - Parameter isUnderWay: whether the first view may be of an execution that began long ago.
     package init(isUnderWay: Bool) { self.isUnderWay = isUnderWay }
 
-    /// Takes the newest view and what hooks have printed since the last one; returns the new lines.
+    /// Takes the latest view and the hook output since the previous one, and returns the new lines.
     package mutating func take(_ view: ExecutionView, _ output: [OutputLine]) -> [StyledText] {
         var lines: [StyledText] = []
         var output = output
@@ -30,7 +30,7 @@ package struct FollowLog: Hashable, Sendable {
             let why = "\(view.scenario) (\(view.occasion)), \(view.source) → \(view.target), epoch \(view.epoch)"
             lines.append(StyledText("\(view.id)", .strong) + StyledText(" · \(why)", .faint))
         }
-        // A step prints after it has begun, and before it ends.
+        // A step's output belongs after its start line and before its end line.
         let printing = Set(output.map(\.step))
         let news = view.steps.map { step in
             (isFirst: step.state == .running && printing.contains(step.id), lines: take(step))
@@ -76,14 +76,14 @@ package struct FollowLog: Hashable, Sendable {
 }
 
 extension ExecutionView {
-    /// Why it runs, in a few words.
+    /// A short description of why it runs.
     package var occasion: String {
         let drill = drill.map { "drill \($0)" }
         guard isPreparation == true else { return drill ?? kind.rawValue }
         return "preparation" + (drill.map { " of \($0)" } ?? "")
     }
 
-    /// Whether it ended with everything done, or with what the plan allows to fail.
+    /// Whether every step succeeded, apart from failures that the plan allows.
     package var isGood: Bool {
         switch outcome {
         case .succeeded, .succeededWithFailures: true
@@ -91,7 +91,7 @@ extension ExecutionView {
         }
     }
 
-    /// Whether a hook printed the line in the last try of a step that is not done yet. `holdfast executions show` has all lines.
+    /// Whether the line is from the latest attempt of an unfinished step. `holdfast executions show` has all lines.
     fileprivate func isCurrent(_ line: OutputLine) -> Bool {
         steps.contains { $0.id == line.step && $0.attempt == line.attempt && !$0.state.isGood }
     }

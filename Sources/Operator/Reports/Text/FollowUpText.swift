@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// Actions and reviews as lines.
+/// Renders actions and reviews as text.
 package enum FollowUpText {
     package static func lines(_ view: FollowUpsView, _ times: TimeText) -> [StyledText] {
         let actions =

@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// Incidents as lines.
+/// Renders incidents as text.
 package enum IncidentText {
     package static func lines(_ incidents: [IncidentView], _ times: TimeText) -> [StyledText] {
         incidents.isEmpty ? [StyledText("no incidents", .faint)] : table(incidents, times).lines()

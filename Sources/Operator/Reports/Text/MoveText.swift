@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// A move, or what would be moved, as lines.
+/// Renders a move or its dry run.
 package enum MoveText {
     package static func lines(_ move: MoveView) -> [StyledText] {
         let target = move.target?.rawValue ?? "nowhere"

@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// What a loss would cost beside what is allowed, as lines.
+/// Renders the current cost of a failover next to the plan's objectives.
 package enum ObjectivesText {
     package static func lines(_ views: [ObjectivesView]) -> [StyledText] {
         guard !views.isEmpty else { return [StyledText("no plan is applied", .faint)] }
@@ -30,7 +30,7 @@ package enum ObjectivesText {
         limit.map { StyledText($0.text) } ?? StyledText("–", .faint)
     }
 
-    /// Says in words what the colour says.
+    /// Repeats in text what the colour indicates.
     private static func excess(_ ink: Ink) -> StyledText {
         ink == .bad ? StyledText(" – more than allowed", .bad) : StyledText()
     }
@@ -49,11 +49,13 @@ package enum ObjectivesText {
     package static func recovery(_ view: RecoveryView?, within limit: Duration?) -> StyledText {
         guard let view else { return StyledText("no upper bound", .warning) }
         let most = StyledText("at most \(view.longest.text)", view.ink(within: limit))
-        let people = StyledText(view.waitsForPeople ? ", plus the time that people take" : "")
-        guard view.steps.contains(where: \.isMeasured) else { return most + people + excess(view.ink(within: limit)) }
+        let operatorTime = StyledText(view.waitsForPeople ? ", plus the time that people take" : "")
+        guard view.steps.contains(where: \.isMeasured) else {
+            return most + operatorTime + excess(view.ink(within: limit))
+        }
         let ink = ink(view.expected, within: limit)
         let expected = StyledText("about \(TimeText.short(view.expected))", ink)
-        return expected + StyledText(" (\(view.grounds)), ", .faint) + most + people + excess(ink)
+        return expected + StyledText(" (\(view.grounds)), ", .faint) + most + operatorTime + excess(ink)
     }
 
     package static func ink(_ value: Duration, within limit: Duration?) -> Ink {
@@ -72,13 +74,13 @@ package enum ObjectivesText {
 }
 
 extension RecoveryView {
-    /// What the expectation rests on.
+    /// The basis of the estimate.
     fileprivate var grounds: String {
         let guesses = steps.filter { !$0.isMeasured }.map(\.step.rawValue)
         return guesses.isEmpty ? "measured" : "measured except \(guesses.joined(separator: ", "))"
     }
 
-    /// A bound beyond the objective is no reason to worry while what was measured is within it.
+    /// An upper bound above the objective is only a warning while the measured time is within it.
     fileprivate func ink(within limit: Duration?) -> Ink {
         let isSurelyWithin = limit.map { longest <= $0 } ?? true
         if isSurelyWithin { return .good }

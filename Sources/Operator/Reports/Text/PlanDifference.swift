@@ -14,7 +14,7 @@ package struct PlanDifference: Hashable, Encodable {
         var text: String
     }
 
-    /// What stands between two changes that are far apart is left out: a new part begins.
+    /// The hunks. Unchanged lines between distant changes are omitted.
     private(set) var parts: [[Line]]
 
     package var isEmpty: Bool { parts.isEmpty }
@@ -62,7 +62,7 @@ package struct PlanDifference: Hashable, Encodable {
         return lines
     }
 
-    /// As `diff -u` shows it, without line numbers: the texts are normalised, so that theirs would mislead.
+    /// Like `diff -u`, but without line numbers, which would mislead because both texts are normalised.
     package var text: [StyledText] {
         Array(parts.map { $0.map(Self.text) }.joined(separator: [StyledText("…", .faint)]))
     }

@@ -15,10 +15,10 @@ extension Verdict {
 }
 
 extension RegionView {
-    /// The verdict in effect, and the one that is on its way with its countdown.
+    /// The current verdict, and the pending one with its countdown.
     package var judgement: StyledText {
         guard let verdict else {
-            // What is suspected before the first verdict is only what was not heard yet.
+            // Before the first verdict, a suspicion only means that reports have not arrived yet.
             return StyledText(suspectedIn.map { "first verdict in \(TimeText.short($0))" } ?? "not judged yet", .faint)
         }
         guard let suspected else { return verdict.text }
@@ -26,14 +26,14 @@ extension RegionView {
         return verdict.text + StyledText(", maybe ", .faint) + suspected.text + wait
     }
 
-    /// How many of the expected agents are heard.
+    /// How many of the expected agents are reporting.
     package var agentCount: StyledText {
         let ink: Ink = agentsHeard >= agentsExpected ? .plain : agentsHeard == 0 ? .bad : .warning
         let drained = agentsDrained.map { $0 > 0 ? ", \($0) drained" : "" } ?? ""
         return StyledText("\(agentsHeard)/\(agentsExpected)", ink) + StyledText(drained, .warning)
     }
 
-    /// Guardians by whether writes are possible.
+    /// The number of open and of fenced guardians.
     package func guardians(isActive: Bool) -> StyledText {
         let open = guardiansOpen == 0 ? [] : [StyledText("\(guardiansOpen) open", isActive ? .good : .bad)]
         let fenced = guardiansFenced == 0 ? [] : [StyledText("\(guardiansFenced) fenced", isActive ? .warning : .faint)]

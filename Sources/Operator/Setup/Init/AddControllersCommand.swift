@@ -30,28 +30,28 @@ struct AddControllersCommand: RunnableCommand {
         guard places.count == 2, places.allSatisfy({ $0.hosts.count == 1 }) else {
             throw CommandFailure(.usage, "name two hosts, such as us-east-1=10.1.0.6 us-west-2=10.2.0.6")
         }
-        let growth = try await ClusterExpansion(to: places, in: ClusterDirectory(path: dir), connection, environment)
+        let expansion = try await ClusterExpansion(to: places, in: ClusterDirectory(path: dir), connection, environment)
         let isText = output.output == .text
-        try await growth.run(reason: reason.reason) { if isText { environment.print(StyledText($0)) } }
+        try await expansion.run(reason: reason.reason) { if isText { environment.print(StyledText($0)) } }
         let message =
-            "there are three controllers now. The bundles have changed: replace your copies of them. Other operators write this into their config.yaml:\n\(growth.seats.line)"
+            "there are three controllers now. The bundles have changed: replace your copies of them. Other operators write this into their config.yaml:\n\(expansion.topology.line)"
         try output.confirm(OperatorAnswer(.done, message), in: environment)
     }
 }
 
-/// The way from one controller to three. No lease ends on it, and each step can be repeated.
+/// Expands a cluster from one controller to three. No lease expires during it, and every step is idempotent.
 private struct ClusterExpansion {
-    let seats: ControllerSeats
+    let topology: ControllerTopology
     private let agents: [(id: AgentID, host: String)]
     private let directory: ClusterDirectory
     private let cluster: Cluster
     private let operatorFile: String?
     private let environment: CommandEnvironment
 
-    private var old: ControllerSeat { seats.all[0] }
-    private var new: [ControllerSeat] { Array(seats.all.dropFirst()) }
+    private var old: ControllerNode { topology.all[0] }
+    private var new: [ControllerNode] { Array(topology.all.dropFirst()) }
 
-    /// Refuses what it can see would fail.
+    /// Rejects an expansion that is known to fail.
     init(
         to places: [RegionHosts],
         in directory: ClusterDirectory,
@@ -76,9 +76,9 @@ private struct ClusterExpansion {
             throw CommandFailure(.refused, "there are several controllers already: see holdfast controllers --help")
         }
         guard let address = HostAndPort(settings.controllers[0]),
-            address.port ?? ControllerSeats.port == ControllerSeats.port
+            address.port ?? ControllerTopology.port == ControllerTopology.port
         else {
-            throw Self.byHand("the controller does not listen on port \(ControllerSeats.port)")
+            throw Self.byHand("the controller does not listen on port \(ControllerTopology.port)")
         }
         guard Set(places.map(\.region) + [region]).count == 3 else {
             throw CommandFailure(
@@ -87,9 +87,9 @@ private struct ClusterExpansion {
             )
         }
         let ids = ["c1", "c2", "c3"].map { ControllerID($0) }.filter { $0 != members[0].id }
-        seats = ControllerSeats(
-            all: [ControllerSeat(id: members[0].id, region: region, host: try HostAddress(address.host))]
-                + zip(ids, places).map { ControllerSeat(id: $0, region: $1.region, host: $1.first) }
+        topology = ControllerTopology(
+            all: [ControllerNode(id: members[0].id, region: region, host: try HostAddress(address.host))]
+                + zip(ids, places).map { ControllerNode(id: $0, region: $1.region, host: $1.first) }
         )
         let known = try await cluster.ask(.agents).filter { $0.isConnected || !$0.isDrained }
         if let away = known.first(where: { !$0.isConnected }) {
@@ -112,41 +112,41 @@ private struct ClusterExpansion {
         )
     }
 
-    func run(reason: String, say: (String) -> Void) async throws(CommandFailure) {
-        say("looking at the hosts")
+    func run(reason: String, report: (String) -> Void) async throws(CommandFailure) {
+        report("looking at the hosts")
         let own = try await ownSettings()
         let files = try await sharedFiles()
         try await tryHosts()
-        say("starting etcd")
+        report("starting etcd")
         let bundles = try await startEtcd()
-        say("moving the store of \(old.id) into etcd")
+        report("moving the store of \(old.id) into etcd")
         try await moveStore(own)
-        for (seat, var bundle) in zip(seats.all, bundles) {
+        for (node, var bundle) in zip(topology.all, bundles) {
             let settings =
-                "region: \(seat.region)\n" + own.filter { !$0.isAbout(Self.ownKeys) }.map { "\($0)\n" }.joined()
+                "region: \(node.region)\n" + own.filter { !$0.isAbout(Self.ownKeys) }.map { "\($0)\n" }.joined()
             bundle.parts[0].commands +=
                 ["base64 -d <<'end of files' | tar -xz --skip-old-files -C \"$folder\"\n\(files)\nend of files"]
                 + (try directory.commands(
-                    starting: seat,
-                    by: settings + seats.etcdSettings(of: seat, initial: []),
+                    starting: node,
+                    by: settings + topology.etcdSettings(of: node, initial: []),
                     environment.now
                 ))
             try directory.save(controllerBundle: bundle)
-            guard seat != old else { continue }
-            say("starting \(seat.id) on \(seat.host)")
-            try await run(bundle.text, on: seat.host.description)
+            guard node != old else { continue }
+            report("starting \(node.id) on \(node.host)")
+            try await run(bundle.text, on: node.host.description)
         }
         try await wait(for: "the new controllers: journalctl -u holdfast-controller on their hosts says why") {
             () async throws(CommandFailure) in
             let there = try await cluster.ask(.controllers).controllers.filter(\.isThere).map(\.id)
             return new.allSatisfy { there.contains($0.id) }
         }
-        try directory.write(seats, alsoIn: operatorFile)
+        try directory.write(topology, alsoIn: operatorFile)
         for agent in agents {
-            say("restarting the agent on \(agent.host)")
+            report("restarting the agent on \(agent.host)")
             try await restart(agent.id, on: agent.host)
         }
-        say("giving \(new[0].id) and \(new[1].id) their votes")
+        report("giving \(new[0].id) and \(new[1].id) their votes")
         _ = try await cluster.send(.changeControllers(.add(new.map(\.id)), reason: reason))
         try await wait(for: "the old leases to end: holdfast controllers shows how far that is", .seconds(600)) {
             () async throws(CommandFailure) in
@@ -169,10 +169,11 @@ private struct ClusterExpansion {
         }
         let hasBackups = lines.contains { $0.isAbout(["backup_dir"]) }
         return lines.filter { !$0.isAbout(["advertise"]) }
-            + (hasBackups ? [] : [String(ControllerSeats.backups.dropLast())])
+            + (hasBackups ? [] : [String(ControllerTopology.backups.dropLast())])
     }
 
-    /// What plans name in /etc/holdfast and the controller can read, such as the DNS key; as text.
+    /// The files in /etc/holdfast that plans reference and the controller can read, such as the DNS key, as a base64
+    /// archive.
     private func sharedFiles() async throws(CommandFailure) -> String {
         let others = ["agent.*", "controller.*", "ca.*", "etcd*", "host", PostgresSetUp.markName].map {
             "! -name '\($0)'"
@@ -193,11 +194,11 @@ private struct ClusterExpansion {
     }
 
     private func tryHosts() async throws(CommandFailure) {
-        for seat in seats.all {
+        for node in topology.all {
             let script = """
                 systemctl cat holdfast-etcd >/dev/null 2>&1 || { echo 'install the package holdfast-controller of this version there'; exit 1; }
                 """
-            try await run(script, on: seat.host.description)
+            try await run(script, on: node.host.description)
         }
         for agent in agents {
             let script = #"""
@@ -214,21 +215,21 @@ private struct ClusterExpansion {
     /// - Returns: the bundles of the three hosts, so far without their controllers.
     private func startEtcd() async throws(CommandFailure) -> [HostBundle] {
         var bundles: [HostBundle] = []
-        for seat in seats.all {
-            var bundle = try directory.bundle(for: seat.host, environment.now)
-            bundle.parts = [try directory.etcdMember(of: seat, among: seats, environment.now)]
-            try await run(bundle.text, on: seat.host.description)
+        for node in topology.all {
+            var bundle = try directory.bundle(for: node.host, environment.now)
+            bundle.parts = [try directory.etcdMember(of: node, among: topology, environment.now)]
+            try await run(bundle.text, on: node.host.description)
             bundles.append(bundle)
         }
         try await wait(for: "etcd: the three hosts have to reach each other on the ports 7424 and 7425") {
-            await environment.onHost(old.host.description, seats.etcdHealth).hasSucceeded
+            await environment.onHost(old.host.description, topology.etcdHealth).hasSucceeded
         }
         return bundles
     }
 
-    /// The controller leaves its last, long grants when it stops, and moves its store when it starts.
+    /// The controller issues extended leases when it stops, and migrates its store when it starts.
     private func moveStore(_ own: [String]) async throws(CommandFailure) {
-        let settings = (own + [Self.added, seats.etcdSettings(of: old, initial: [old.id])]).joined(separator: "\n")
+        let settings = (own + [Self.added, topology.etcdSettings(of: old, initial: [old.id])]).joined(separator: "\n")
         let script = """
             set -e
             cd /etc/holdfast
@@ -252,7 +253,7 @@ private struct ClusterExpansion {
             set -e
             cd /etc/holdfast
             cp -p agent.yaml agent.yaml.new
-            sed 's/^controllers: *\[.*\]/\#(seats.line)/' agent.yaml >agent.yaml.new
+            sed 's/^controllers: *\[.*\]/\#(topology.line)/' agent.yaml >agent.yaml.new
             \#(Self.checking("holdfast-agent", "agent.yaml.new"))
             mv agent.yaml.new agent.yaml
             systemctl restart holdfast-agent
@@ -276,13 +277,13 @@ private struct ClusterExpansion {
     private func run(_ script: String, on host: String) async throws(CommandFailure) -> [String] {
         let answer = await environment.onHost(host, script)
         guard answer.hasSucceeded else {
-            let said = answer.lines.suffix(5).joined(separator: "\n")
-            throw CommandFailure(.failed, "on \(host): \(said)\nwhen that is repaired, run this command again")
+            let output = answer.lines.suffix(5).joined(separator: "\n")
+            throw CommandFailure(.failed, "on \(host): \(output)\nwhen that is repaired, run this command again")
         }
         return answer.lines
     }
 
-    /// What a command prints on the first controller's host, without the greetings of ssh.
+    /// A command's output on the first controller's host, without ssh banners.
     private func read(_ command: String) async throws(CommandFailure) -> [String] {
         let lines = try await run("set -e\necho '<<<'\n\(command)\necho '>>>'", on: old.host.description)
         return Array(lines.drop { $0 != "<<<" }.dropFirst().prefix { $0 != ">>>" })
@@ -290,12 +291,12 @@ private struct ClusterExpansion {
 
     private func wait(
         for what: String,
-        _ longest: Duration = Patience.longest,
-        until isSo: () async throws(CommandFailure) -> Bool
+        _ longest: Duration = OutageTolerance.longest,
+        until condition: () async throws(CommandFailure) -> Bool
     ) async throws(CommandFailure) {
         let end = environment.time.now.instant + longest
         // A controller that has just been restarted does not answer at once.
-        while (try? await isSo()) != true {
+        while (try? await condition()) != true {
             guard environment.time.now.instant < end else {
                 throw CommandFailure(.failed, "waited in vain for \(what)")
             }
@@ -305,7 +306,7 @@ private struct ClusterExpansion {
 }
 
 extension String {
-    /// Whether this line of a YAML file has one of these keys at its top.
+    /// Whether this YAML line starts one of these top-level keys.
     fileprivate func isAbout(_ keys: [String]) -> Bool { keys.contains { hasPrefix("\($0):") } }
 }
 
@@ -321,22 +322,22 @@ extension ClusterDirectory {
         try stored.save()
     }
 
-    /// Writes these controllers wherever the directory names some, and into one more file of an operator.
-    func write(_ seats: ControllerSeats, alsoIn own: String?) throws(CommandFailure) {
+    /// Updates every controller list in the directory, and optionally in an operator's configuration file.
+    func write(_ topology: ControllerTopology, alsoIn own: String?) throws(CommandFailure) {
         let listed = ["agents", "hosts"].flatMap { folder in
             ((try? FileManager.default.contentsOfDirectory(atPath: "\(path)/\(folder)")) ?? []).map {
                 "\(path)/\(folder)/\($0)"
             }
         }
         for file in (listed + [operatorFile] + (own.map { [$0] } ?? [])).filter(TextFile.exists) {
-            let text = try TextFile.read(file).replacing(/(?m)^controllers: *\[.*\]/, with: seats.line)
+            let text = try TextFile.read(file).replacing(/(?m)^controllers: *\[.*\]/, with: topology.line)
             try TextFile.replace(file, with: text, .ownerOnly)
         }
         guard var setUp = try setUp() else { return }
-        for seat in seats.all {
-            let place = setUp.hosts.firstIndex { $0.address == seat.host.description } ?? setUp.hosts.count
-            if place == setUp.hosts.count { setUp.hosts.append(SetUp.Host(address: seat.host.description)) }
-            setUp.hosts[place].controller = seat.id
+        for node in topology.all {
+            let place = setUp.hosts.firstIndex { $0.address == node.host.description } ?? setUp.hosts.count
+            if place == setUp.hosts.count { setUp.hosts.append(SetUp.Host(address: node.host.description)) }
+            setUp.hosts[place].controller = node.id
         }
         try save(setUp)
     }

@@ -32,12 +32,12 @@ struct AddHostCommand: RunnableCommand {
     }
 }
 
-/// What `--output json` prints of new hosts.
+/// The JSON output for new hosts.
 private struct AddHostReport: Encodable {
     var outcome = "done"
     var hosts: [HostView]
 
-    /// The host of the PostgreSQL server that their agents look at.
+    /// The host of the PostgreSQL server that their agents monitor.
     var server: String?
 
     var lines: [StyledText] {

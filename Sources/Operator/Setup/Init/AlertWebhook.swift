@@ -1,8 +1,8 @@
 import Client
 import Runbook
 
-/// The webhook of `holdfast init --alerts`. Everyone with the role `look` reads plans, so a URL with a key goes into a file of
-/// the controllers instead.
+/// The webhook of `holdfast init --alerts`. Every viewer can read plans, so a URL that contains a key goes into a file
+/// on the controllers instead.
 struct AlertWebhook {
     let url: String
 

@@ -48,10 +48,10 @@ struct CheckCommand: RunnableCommand {
     }
 }
 
-/// What the cluster, its hosts and this machine say.
+/// The set-up state, collected from the cluster, its hosts and this machine.
 private struct Survey {
     private(set) var progress = SetUpProgress()
-    /// What is wrong with the things that were done.
+    /// Problems with steps that are already done.
     private(set) var obstacles: [ReadinessView.Obstacle] = []
     private(set) var notes: [String] = []
 
@@ -59,14 +59,14 @@ private struct Survey {
         async throws(CommandFailure)
     {
         let cluster = try ConnectionOptions.only(config: directory.operatorFile).cluster(in: environment)
-        // No controller has to answer yet.
+        // The controllers may not be running yet.
         let controllers = try? await cluster.ask(.controllers).controllers.filter(\.isThere).map(\.id)
         let agents = controllers == nil ? [] : try await cluster.ask(.agents).filter(\.isConnected).map(\.agent)
         let silent = setUp.hosts.filter { host in
             !(host.agent.map(agents.contains) ?? true)
                 || !(host.controller.map { controllers?.contains($0) == true } ?? true)
         }
-        for host in setUp.hosts where !silent.contains(host) { note(Set(Sign.allCases), on: host, setUp) }
+        for host in setUp.hosts where !silent.contains(host) { note(Set(Marker.allCases), on: host, setUp) }
         for (host, answer) in await Self.ask(silent, environment) { note(answer, from: host, setUp, controllers ?? []) }
         let ready =
             controllers == nil ? nil : try await cluster.ask(.ready).first { $0.application == setUp.application }
@@ -77,8 +77,8 @@ private struct Survey {
         if setUp.hosts.count(where: { $0.controller != nil }) == 1 { notes.append(SetUp.singleController) }
     }
 
-    /// The files that show how far a host is.
-    private enum Sign: CaseIterable {
+    /// Marker files that show a host's set-up progress.
+    private enum Marker: CaseIterable {
         case agentPackage, controllerPackage, agent, controller, postgres
 
         var file: String {
@@ -96,7 +96,7 @@ private struct Survey {
         _ hosts: [SetUp.Host],
         _ environment: CommandEnvironment
     ) async -> [(SetUp.Host, HostAnswer)] {
-        let script = "ls -d \(Sign.allCases.map(\.file).joined(separator: " ")) 2>/dev/null || true"
+        let script = "ls -d \(Marker.allCases.map(\.file).joined(separator: " ")) 2>/dev/null || true"
         return await withTaskGroup(of: (Int, HostAnswer).self) { group in
             for (index, host) in hosts.enumerated() {
                 group.addTask { (index, await environment.onHost(host.address, script)) }
@@ -111,7 +111,7 @@ private struct Survey {
         guard answer.hasSucceeded else {
             return notes.append("ssh root@\(host.address) fails, so its steps count as not done: \(answer.lastLine)")
         }
-        note(Set(Sign.allCases.filter { answer.lines.contains($0.file) }), on: host, setUp)
+        note(Set(Marker.allCases.filter { answer.lines.contains($0.file) }), on: host, setUp)
         guard progress.setUp.contains(host.address) else { return }
         let program = host.controller.map(online.contains) == false ? "holdfast-controller" : "holdfast-agent"
         let remedy = "ssh root@\(host.address) '\(program) --check; systemctl status \(program)'"
@@ -119,15 +119,15 @@ private struct Survey {
             "\(program) on \(host.address) is not connected",
             remedy: .inspect(remedy)
         )
-        // Without controllers no agent is.
+        // Controllers come first, because no agent can connect without them.
         obstacles.insert(obstacle, at: program == "holdfast-controller" ? 0 : obstacles.count)
     }
 
-    private mutating func note(_ signs: Set<Sign>, on host: SetUp.Host, _ setUp: SetUp) {
-        if signs.contains(.agentPackage) { progress.withAgentPackage.insert(host.address) }
-        if signs.contains(.controllerPackage) { progress.withControllerPackage.insert(host.address) }
-        if host.address == setUp.primary, signs.contains(.postgres) { progress.isPrimaryPrepared = true }
-        if host.agent == nil || signs.contains(.agent), host.controller == nil || signs.contains(.controller) {
+    private mutating func note(_ markers: Set<Marker>, on host: SetUp.Host, _ setUp: SetUp) {
+        if markers.contains(.agentPackage) { progress.withAgentPackage.insert(host.address) }
+        if markers.contains(.controllerPackage) { progress.withControllerPackage.insert(host.address) }
+        if host.address == setUp.primary, markers.contains(.postgres) { progress.isPrimaryPrepared = true }
+        if host.agent == nil || markers.contains(.agent), host.controller == nil || markers.contains(.controller) {
             progress.setUp.insert(host.address)
         }
     }
@@ -152,11 +152,11 @@ extension ReadinessView.Obstacle {
     fileprivate var isAdoption: Bool { unadopted != nil }
 }
 
-/// What `--output json` prints of a set-up.
+/// The JSON output for a set-up.
 private struct CheckReport: Encodable {
     let isGuarded: Bool
     let steps: [SetUpStep]
-    /// What stands in the way although its step is done.
+    /// Obstacles that remain although their step is done.
     let obstacles: [ReadinessView.Obstacle]
     let notes: [String]
     /// The command to type now.
@@ -164,7 +164,8 @@ private struct CheckReport: Encodable {
 
     init(_ survey: Survey, _ steps: [SetUpStep]) {
         let open = steps.first { !$0.isDone }
-        // What the plan needs comes later; but no port is closed to customers while a host that should be there is missing.
+        // The plan's obstacles are reported later, but customer ports must not be closed while an expected host is
+        // missing.
         let isWaiting = survey.progress.isPlanApplied || open?.closesPorts != true
         self.steps = steps
         obstacles = open != nil && isWaiting ? [] : survey.obstacles

@@ -6,8 +6,8 @@ import Domain
 extension ClusterDirectory {
     /// - Returns: the hosts, in the order in which to set them up: controllers first, those that serve customers last.
     func makeHosts(_ outline: ClusterOutline, _ now: Timestamp) throws(CommandFailure) -> [SetUp.Host] {
-        var bundles = try outline.controllers.all.map { seat throws(CommandFailure) in
-            try controllerBundle(of: seat, outline, now)
+        var bundles = try outline.controllers.all.map { node throws(CommandFailure) in
+            try controllerBundle(of: node, outline, now)
         }
         for region in outline.regions.reversed() {
             let postgres = region == outline.witness ? nil : outline.postgres
@@ -38,31 +38,32 @@ extension ClusterDirectory {
     }
 
     private func controllerBundle(
-        of seat: ControllerSeat,
+        of node: ControllerNode,
         _ outline: ClusterOutline,
         _ now: Timestamp
     ) throws(CommandFailure) -> HostBundle {
-        let seats = outline.controllers
-        var bundle = try bundle(for: seat.host, now)
+        let topology = outline.controllers
+        var bundle = try bundle(for: node.host, now)
         bundle.parts = [
-            try seats.isSingle ? .init(program: .controller, commands: []) : etcdMember(of: seat, among: seats, now)
+            try topology.isSingle
+                ? .init(program: .controller, commands: []) : etcdMember(of: node, among: topology, now)
         ]
         bundle.parts[0].commands += outline.dns.map { [HostBundle.put("dns.key", $0.key, owner: "holdfast")] } ?? []
         bundle.parts[0].commands += outline.alerts.map { AlertWebhook(url: $0).commands } ?? []
-        bundle.parts[0].commands += try commands(starting: seat, by: seats.configuration(of: seat), now)
+        bundle.parts[0].commands += try commands(starting: node, by: topology.configuration(of: node), now)
         return bundle
     }
 
     /// With a new certificate.
-    func commands(starting seat: ControllerSeat, by configuration: String, _ now: Timestamp) throws(CommandFailure)
+    func commands(starting node: ControllerNode, by configuration: String, _ now: Timestamp) throws(CommandFailure)
         -> [String]
     {
-        // Agents may know a controller that is there already by other names too.
-        let last = try pki.index().certificates.last { $0.kind == .controller && $0.name == seat.id.rawValue }
-        var names = try last.map(pki.names) ?? seat.names
-        names.dnsNames = Set(names.dnsNames + seat.names.dnsNames).sorted()
-        names.addresses = Set(names.addresses + seat.names.addresses).sorted()
-        let issued = try issue(.controller(seat.id), names: names, now)
+        // Agents may also know an existing controller by other names.
+        let last = try pki.index().certificates.last { $0.kind == .controller && $0.name == node.id.rawValue }
+        var names = try last.map(pki.names) ?? node.names
+        names.dnsNames = Set(names.dnsNames + node.names.dnsNames).sorted()
+        names.addresses = Set(names.addresses + node.names.addresses).sorted()
+        let issued = try issue(.controller(node.id), names: names, now)
         return [
             HostBundle.put("controller.crt", issued.certificate),
             HostBundle.put("controller.key", issued.key, owner: "holdfast"),
@@ -71,7 +72,8 @@ extension ClusterDirectory {
     }
 
     /// Its certificate lasts as long as the authority, so that it needs no renewal.
-    func etcdMember(of seat: ControllerSeat, among seats: ControllerSeats, _ now: Timestamp) throws(CommandFailure)
+    func etcdMember(of node: ControllerNode, among topology: ControllerTopology, _ now: Timestamp)
+        throws(CommandFailure)
         -> HostBundle.Part
     {
         let (own, cluster) = (etcdAuthority, try pki.index().cluster)
@@ -79,16 +81,16 @@ extension ClusterDirectory {
             try own.create(cluster: cluster, days: CertificateLife.authority, now: now)
         }
         let days = Int((try own.certificate().notAfter - now) / CertificateLife.day)
-        let issued = try issue(.controller(seat.id), names: seat.names, by: own, days: days, now)
+        let issued = try issue(.controller(node.id), names: node.names, by: own, days: days, now)
         let files = [
             HostBundle.put("etcd-ca.crt", try read(own.certificateFile)),
             EtcdRevocationList.put(try read(own.listFile)),
             HostBundle.put("etcd.crt", issued.certificate), HostBundle.put("etcd.key", issued.key, owner: "holdfast"),
         ]
-        return seats.member(of: seat, in: cluster, files: files)
+        return topology.member(of: node, in: cluster, files: files)
     }
 
-    /// One without parts.
+    /// An empty bundle.
     func bundle(for host: HostAddress, _ now: Timestamp) throws(CommandFailure) -> HostBundle {
         let files = [
             HostBundle.put("ca.crt", try read(pki.certificateFile)), HostBundle.put("ca.crl", try read(pki.listFile)),
@@ -98,7 +100,7 @@ extension ClusterDirectory {
 
     static func end(_ issue: Timestamp) -> Timestamp { issue + CertificateLife.day * CertificateLife.issued }
 
-    /// One with the files that the hosts of its region have in common.
+    /// An agent with the configuration that all hosts of its region share.
     func agent(on host: HostAddress, of region: RegionID, _ now: Timestamp) throws(CommandFailure)
         -> HostBundle.Part
     {
@@ -109,7 +111,7 @@ extension ClusterDirectory {
         return HostBundle.Part(program: .agent, commands: commands + [Self.startAgent])
     }
 
-    /// The one next to the application and its database.
+    /// The agent on the host of the application and its database.
     private func firstAgent(
         of region: RegionHosts,
         _ outline: ClusterOutline,
@@ -140,14 +142,14 @@ extension ClusterDirectory {
     }
 }
 
-// What the files say: only what no program knows by itself.
+// The generated configuration files contain only settings that have no suitable default.
 extension ClusterDirectory {
     private static func agentConfiguration(_ outline: ClusterOutline, of region: RegionHosts) throws(CommandFailure)
         -> String
     {
         let fences = "fences:\n  \(outline.application): {ports: \(try JSONText.line(of: outline.writePorts))}\n"
         return outline.controllers.line + "\n"
-            + (region == outline.witness ? "" : fences + (outline.postgres?.looking ?? ""))
+            + (region == outline.witness ? "" : fences + (outline.postgres?.monitoringSettings ?? ""))
     }
 
     private static func hooks(_ outline: ClusterOutline) throws(CommandFailure) -> String {

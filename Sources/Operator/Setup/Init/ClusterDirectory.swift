@@ -3,7 +3,7 @@ import Cryptography
 import Domain
 import Foundation
 
-/// The directory that `holdfast init` makes of a cluster, for the machine of the person who sets it up:
+/// The directory that `holdfast init` creates on the administrator's machine:
 ///
 /// - `pki`, the authority; `pki/etcd`, one for etcd alone, which admits every certificate of its authority
 /// - `hosts/HOST`, a ``HostBundle`` for each host
@@ -32,7 +32,7 @@ struct ClusterDirectory: Hashable, Sendable {
         return (try? read(settings.trustFile))?.contains(authority) == true
     }
 
-    /// Makes everything, or nothing.
+    /// Creates the whole directory, or removes it again on failure.
     func create(_ outline: ClusterOutline, _ plan: FirstPlan, now: Timestamp) throws(CommandFailure) -> SetUp {
         let contents = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
         guard contents.isEmpty else {
@@ -70,7 +70,7 @@ struct ClusterDirectory: Hashable, Sendable {
 }
 
 extension ClusterDirectory {
-    /// Makes the bundles of more hosts, and changes nothing that is there.
+    /// Creates bundles for additional hosts without changing existing files.
     func add(_ hosts: RegionHosts, now: Timestamp) throws(CommandFailure) {
         let (region, file) = (hosts.region, agentFile(hosts.region))
         guard TextFile.exists(file) else {
@@ -152,14 +152,14 @@ extension ClusterDirectory {
         _ now: Timestamp
     ) throws(CommandFailure) -> (certificate: String, key: String) {
         let (pki, holder) = (authority ?? pki, CertificateHolder(identity: identity))
-        let order = CertificateSpec(
+        let spec = CertificateSpec(
             holder: holder,
             dnsNames: names.dnsNames,
             addresses: names.addresses,
             days: days,
             isRenewal: true
         )
-        let file = "\(pki.path)/\(try pki.issue(order, now: now).file)"
+        let file = "\(pki.path)/\(try pki.issue(spec, now: now).file)"
         return (try read("\(file).crt"), try read("\(file).key"))
     }
 

@@ -1,15 +1,15 @@
 import Client
 import Domain
 
-/// What `holdfast init` has to know of a cluster and the first application in it.
+/// The inputs of `holdfast init`: a cluster and its first application.
 struct ClusterOutline: Hashable, Sendable {
     let cluster: String
     let application: ApplicationID
     let active: RegionHosts
     let standby: RegionHosts
     let witness: RegionHosts?
-    let controllers: ControllerSeats
-    /// The ports through which writes come. Fences close them.
+    let controllers: ControllerTopology
+    /// The ports that accept writes. Fences close them.
     let writePorts: [UInt16]
     let postgres: PostgresSetUp?
     let page: WebPage
@@ -24,7 +24,7 @@ struct ClusterOutline: Hashable, Sendable {
 
     var regions: [RegionHosts] { [active, standby] + (witness.map { [$0] } ?? []) }
 
-    /// Without a witness, or with a single agent in a region, controllers move nothing by themselves.
+    /// Without a witness, or with a single agent in a region, controllers never fail over automatically.
     var isAutomatic: Bool { witness != nil && regions.allSatisfy { $0.hosts.count > 1 } }
 }
 
@@ -35,17 +35,17 @@ struct Startup: Hashable, Sendable {
     /// How long a restart may take before it starts a failover; `nil` where it gets no time.
     let time: Duration?
 
-    /// As long as the first plan waits for the hook, and for the page.
+    /// Matches how long the first plan waits for the hook and for the page.
     static let longest = Duration.seconds(300)
 }
 
-/// A region and its hosts, as people write them: `us-east-1=10.1.0.5,10.1.0.6`.
+/// A region and its hosts, in the form `us-east-1=10.1.0.5,10.1.0.6`.
 struct RegionHosts: Hashable, Sendable {
     let region: RegionID
     /// At least one.
     let hosts: [HostAddress]
 
-    /// Reads what a person wrote; `others` are regions that were named before.
+    /// Parses user input. `others` are the regions named earlier.
     init(_ text: String, besides others: [RegionHosts] = []) throws(CommandFailure) {
         let parts = text.split(separator: "=", omittingEmptySubsequences: false)
         let names = parts.last?.split { $0 == "," || $0.isWhitespace } ?? []
@@ -74,7 +74,7 @@ struct RegionHosts: Hashable, Sendable {
     static let rule = "a name is 1 to 63 letters, digits, '-', '_' or '.', beginning with a letter or digit"
 }
 
-/// How a host is reached by others, and by its people: a name or an address.
+/// The host name or IP address by which other hosts and operators reach a host.
 struct HostAddress: Hashable, Sendable, CustomStringConvertible {
     let description: String
 
@@ -88,21 +88,21 @@ struct HostAddress: Hashable, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The agent there has the host's name, so that people find it.
+    /// The agent is named after its host, so that it is easy to find.
     var agent: AgentID { AgentID(description.replacing(":", with: "-")) }
 
     var address: InternetAddress? { InternetAddress(description) }
 
-    /// As it stands in a URL.
+    /// The form used in a URL.
     var inURL: String { description.contains(":") ? "[\(description)]" : description }
 }
 
-/// The page that shows whether a region is well, as people write it: `80/`, `8080/health`.
+/// A region's health check page, in the form `80/` or `8080/health`.
 struct WebPage: Hashable, Sendable {
     let port: UInt16
     let path: String
 
-    /// Reads what a person wrote; `closed` are ports that are closed in a standby, where the page must answer.
+    /// Parses user input. `closed` are the ports that are fenced in a standby, where the page must still respond.
     init(_ text: String, closed: [UInt16]) throws(CommandFailure) {
         let portText = text.prefix { $0 != "/" }
         let path = text.dropFirst(portText.count)

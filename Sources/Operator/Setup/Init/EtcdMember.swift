@@ -1,51 +1,52 @@
 import Domain
 
 // The member of etcd on the host of each of three controllers.
-extension ControllerSeats {
-    /// Not etcd's usual ones, which Patroni or Kubernetes may have on the same host.
+extension ControllerTopology {
+    /// Not etcd's default ports, which Patroni or Kubernetes may be using on the same host.
     private static let ports = (client: 7424, peer: 7425)
 
     /// What the controller's part of a bundle begins with: its member of etcd.
     ///
     /// - Parameters:
-    ///   - seat: the controller.
+    ///   - node: the controller.
     ///   - cluster: the cluster's name.
     ///   - files: the commands that write the member's certificates.
     /// - Returns: the part, so far without the controller.
-    func member(of seat: ControllerSeat, in cluster: String, files: [String]) -> HostBundle.Part {
-        let urls = [clientURL(seat), peerURL(seat), others(seat).map(clientURL).joined(separator: ",")]
+    func member(of node: ControllerNode, in cluster: String, files: [String]) -> HostBundle.Part {
+        let urls = [clientURL(node), peerURL(node), others(node).map(clientURL).joined(separator: ",")]
         return HostBundle.Part(
             program: .controller,
             functions: Self.functions + EtcdRevocationList.function,
             preparations: ["need_etcd"],
             commands: files + [
-                HostBundle.put("etcd.env", environment(of: seat, in: cluster)),
-                "replace_lost_member \(seat.id) \(urls.map(ShellText.word).joined(separator: " "))",
+                HostBundle.put("etcd.env", environment(of: node, in: cluster)),
+                "replace_lost_member \(node.id) \(urls.map(ShellText.word).joined(separator: " "))",
                 "start holdfast-etcd",
             ]
         )
     }
 
-    /// A command for a controller's host that succeeds when all members of etcd are well.
+    /// A command for a controller's host that succeeds when all etcd members are healthy.
     var etcdHealth: String {
         "\(Self.etcdctl) --endpoints \(ShellText.word(all.map(clientURL).joined(separator: ","))) endpoint health"
     }
 
-    func others(_ seat: ControllerSeat) -> [ControllerSeat] { all.filter { $0 != seat } }
-    func clientURL(_ seat: ControllerSeat) -> String { "https://\(seat.host.inURL):\(Self.ports.client)" }
-    private func peerURL(_ seat: ControllerSeat) -> String { "https://\(seat.host.inURL):\(Self.ports.peer)" }
+    func others(_ node: ControllerNode) -> [ControllerNode] { all.filter { $0 != node } }
+    func clientURL(_ node: ControllerNode) -> String { "https://\(node.host.inURL):\(Self.ports.client)" }
+    private func peerURL(_ node: ControllerNode) -> String { "https://\(node.host.inURL):\(Self.ports.peer)" }
 
-    /// etcd.env. Members know each other by certificate and not by address, so a lost name server or address translation stops nothing.
-    private func environment(of seat: ControllerSeat, in cluster: String) -> String {
+    /// etcd.env. Members authenticate by certificate rather than by address, so neither a DNS outage nor NAT disrupts
+    /// them.
+    private func environment(of node: ControllerNode, in cluster: String) -> String {
         """
-        ETCD_NAME=\(seat.id)
+        ETCD_NAME=\(node.id)
         ETCD_DATA_DIR=/var/lib/holdfast/etcd
         ETCD_INITIAL_CLUSTER=\(all.map { "\($0.id)=\(peerURL($0))" }.joined(separator: ","))
         ETCD_INITIAL_CLUSTER_TOKEN=holdfast-\(cluster)
         ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:\(Self.ports.client)
-        ETCD_ADVERTISE_CLIENT_URLS=\(clientURL(seat))
+        ETCD_ADVERTISE_CLIENT_URLS=\(clientURL(node))
         ETCD_LISTEN_PEER_URLS=https://0.0.0.0:\(Self.ports.peer)
-        ETCD_INITIAL_ADVERTISE_PEER_URLS=\(peerURL(seat))
+        ETCD_INITIAL_ADVERTISE_PEER_URLS=\(peerURL(node))
         # These two suit round trips of up to 140 ms between regions. Raise both for longer ones.
         ETCD_HEARTBEAT_INTERVAL=100
         ETCD_ELECTION_TIMEOUT=1000
@@ -130,7 +131,7 @@ enum EtcdRevocationList {
         HostBundle.put(name, pem).replacing(plainPut, with: derPut, maxReplacements: 1)
     }
 
-    /// Puts this list into a bundle. One of an earlier release, which wrote PEM, writes DER from now on.
+    /// Updates the list in a bundle. A bundle from an earlier release, which wrote PEM, is converted to write DER.
     static func renew(in bundle: inout StoredBundle, with pem: String) {
         bundle.replace(name, with: pem)
         bundle.replace(command: plainPut, with: derPut, defining: function)

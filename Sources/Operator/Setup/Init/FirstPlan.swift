@@ -3,14 +3,14 @@ import Domain
 import PlanFile
 import Runbook
 
-/// The first plan of an application, as a person would write it. What the answers leave out stands there as a comment, ready to be
-/// filled in.
+/// An application's initial plan, formatted like a handwritten one. Settings that the answers omit appear as comments
+/// to fill in.
 struct FirstPlan {
     let outline: ClusterOutline
     let text: String
     let warnings: [Finding]
 
-    /// - Throws: what lint calls an error: answers that are each right and do not fit together.
+    /// - Throws: a lint error, if answers that are valid individually conflict with each other.
     init(_ outline: ClusterOutline) throws(CommandFailure) {
         self.outline = outline
         let parts = [
@@ -23,9 +23,9 @@ struct FirstPlan {
         if let error = findings.first(where: { $0.severity == .error }) {
             throw CommandFailure(.usage, "no valid plan follows from these answers: \(error.path): \(error.message)")
         }
-        // Both runbooks may lack the same.
-        var said: Set<String> = []
-        warnings = findings.filter { $0.severity == .warning && said.insert($0.message).inserted }
+        // Both runbooks may produce the same warning.
+        var seen: Set<String> = []
+        warnings = findings.filter { $0.severity == .warning && seen.insert($0.message).inserted }
     }
 
     var fileName: String { Self.fileName(outline) }

@@ -158,7 +158,7 @@ struct HostBundle {
         """#
 }
 
-/// A bundle that was written earlier, also by an older version. People may have changed it, so only the named parts are touched.
+/// An existing bundle, possibly from an older version. It may have been edited, so only the named parts are changed.
 struct StoredBundle {
     let path: String
     private var text: String
@@ -171,7 +171,7 @@ struct StoredBundle {
     /// The contents of a file that it writes.
     func file(_ name: String) -> String? { place(of: name, after: text.startIndex).map { String(text[$0]) } }
 
-    /// Changes nothing where it has no such file.
+    /// Does nothing if the bundle has no such file.
     mutating func replace(_ name: String, with contents: String) {
         var start = text.startIndex
         while let place = place(of: name, after: start) {
@@ -181,7 +181,8 @@ struct StoredBundle {
         }
     }
 
-    /// Changes nothing where it has no such command. Otherwise it also gets the shell function that the new one calls.
+    /// Does nothing if the bundle has no such command. Otherwise it also adds the shell function that the new command
+    /// calls.
     mutating func replace(command old: String, with new: String, defining function: String) {
         guard text.contains(old) else { return }
         text.replace(old, with: new)

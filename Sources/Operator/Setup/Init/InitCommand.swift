@@ -47,7 +47,7 @@ struct InitCommand: RunnableCommand {
     }
 }
 
-/// What `--output json` prints of a new cluster.
+/// The JSON output for a new cluster.
 private struct InitReport: Encodable {
     var outcome = "done"
     var directory: String

@@ -2,7 +2,7 @@ import Client
 import Domain
 
 extension InitOptions {
-    /// The whole outline: from the options alone, or together with a person at the terminal.
+    /// Builds the outline from the options, and prompts on a terminal for missing ones.
     func outline(in environment: CommandEnvironment) async throws(CommandFailure) -> ClusterOutline {
         let isComplete = self.cluster != nil && self.active != nil && self.standby != nil
         let interview = Interview(
@@ -11,7 +11,7 @@ extension InitOptions {
         )
         let cluster = try await interview.answer(Questions.cluster, given: cluster, as: Self.name)
         let application = try await interview.answer(
-            Questions.application(usual: cluster),
+            Questions.application(defaultAnswer: cluster),
             given: application,
             as: Self.name
         )
@@ -25,12 +25,13 @@ extension InitOptions {
             try text.isEmpty ? nil : RegionHosts(text, besides: [active, standby])
         }
         let count = try await interview.answer(
-            Questions.controllers(usual: self.controller == nil ? "3" : "1"),
+            Questions.controllers(defaultAnswer: self.controller == nil ? "3" : "1"),
             given: controllers,
             as: Self.count
         )
         let usualPlace = witness.map { "\($0.region)=\($0.first)" } ?? ""
-        let controller = try await interview.answer(Questions.controller(usual: usualPlace), given: controller) {
+        let controller = try await interview.answer(Questions.controller(defaultAnswer: usualPlace), given: controller)
+        {
             text throws(CommandFailure) in
             try Self.controller(text, outside: [active, standby])
         }
@@ -51,7 +52,7 @@ extension InitOptions {
             active: active,
             standby: standby,
             witness: witness,
-            controllers: Self.seats([controller] + (count == 1 ? [] : [active, standby])),
+            controllers: Self.topology([controller] + (count == 1 ? [] : [active, standby])),
             writePorts: writes,
             postgres: postgres,
             page: page,
@@ -70,11 +71,11 @@ extension InitOptions {
             as: Self.yesOrNo
         )
         let time = try await interview.answer(
-            Questions.startTime(usual: needs ? "2m" : "0s"),
+            Questions.startTime(defaultAnswer: needs ? "2m" : "0s"),
             given: startTime,
             as: Self.startTime
         )
-        // Lint warns where such an application's plan does not say.
+        // Lint warns if such an application's plan has no restart grace.
         return Startup(needsDatabase: needs, time: time > .zero || needs ? time : nil)
     }
 
@@ -97,7 +98,7 @@ extension InitOptions {
                 }
                 return text
             },
-            zone: try await interview.answer(Questions.dnsZone(usual: zone), given: dnsZone, as: Self.hostName),
+            zone: try await interview.answer(Questions.dnsZone(defaultAnswer: zone), given: dnsZone, as: Self.hostName),
             key: try await interview.answer(Questions.dnsKey, given: dnsKey) { text throws(CommandFailure) in
                 guard !text.isEmpty else { throw CommandFailure(.usage, "write the path of the key's file") }
                 let key = try TextFile.read(text)
@@ -109,7 +110,7 @@ extension InitOptions {
         )
     }
 
-    /// Root is a role, not a person: `sudo` tells who it is.
+    /// Root does not identify an individual, so `SUDO_USER` takes precedence.
     private func operatorName(in environment: CommandEnvironment) throws(CommandFailure) -> OperatorName {
         if let name = self.operator { return OperatorName(try Self.name(name)) }
         let names = ["SUDO_USER", "USER"].compactMap { environment.variables[$0].map { OperatorName($0) } }
@@ -117,7 +118,7 @@ extension InitOptions {
     }
 }
 
-// What people write, as values.
+// Parsers for user input.
 extension InitOptions {
     private static func name(_ text: String) throws(CommandFailure) -> String {
         guard !text.isEmpty else {
@@ -162,11 +163,12 @@ extension InitOptions {
         return count
     }
 
-    /// Each on the last host of its region: etcd is not to wait for the disk of a database.
-    private static func seats(_ places: [RegionHosts]) -> ControllerSeats {
-        ControllerSeats(
+    /// Places each controller on the last host of its region, so that etcd does not compete with a database for the
+    /// disk.
+    private static func topology(_ places: [RegionHosts]) -> ControllerTopology {
+        ControllerTopology(
             all: places.enumerated().map { index, place in
-                ControllerSeat(
+                ControllerNode(
                     id: ControllerID("c\(index + 1)"),
                     region: place.region,
                     host: place.hosts.last ?? place.first
@@ -221,8 +223,8 @@ private enum Questions {
     typealias Question = Interview.Question
 
     static let cluster = Question(option: "cluster", text: "Name of the cluster that guards all your applications")
-    static func application(usual: String) -> Question {
-        Question(option: "--application", text: "First application", usual: usual)
+    static func application(defaultAnswer: String) -> Question {
+        Question(option: "--application", text: "First application", defaultAnswer: defaultAnswer)
     }
     static let active = Question(
         option: "--active",
@@ -233,24 +235,24 @@ private enum Questions {
         option: "--witness",
         text: "Region that only watches, likewise (none: a person approves each failover)"
     )
-    static func controllers(usual: String) -> Question {
+    static func controllers(defaultAnswer: String) -> Question {
         Question(
             option: "--controllers",
             text: "Number of controllers (with 1, the loss of its host keeps customers from writing)",
-            usual: usual
+            defaultAnswer: defaultAnswer
         )
     }
-    static func controller(usual: String) -> Question {
+    static func controller(defaultAnswer: String) -> Question {
         Question(
             option: "--controller",
             text: "Region and host of the controller outside the regions that serve, such as eu-west-1=10.3.0.5",
-            usual: usual
+            defaultAnswer: defaultAnswer
         )
     }
     static let writes = Question(
         option: "--writes",
         text: "Port through which writes come, which is closed in the standby",
-        usual: "5432"
+        defaultAnswer: "5432"
     )
     static let postgres = Question(
         option: "--postgres",
@@ -259,18 +261,18 @@ private enum Questions {
     static let web = Question(
         option: "--web",
         text: "Web page that shows that a region is well (PORT/PATH)",
-        usual: "80/"
+        defaultAnswer: "80/"
     )
     static let needsDatabase = Question(
         option: "--needs-database",
         text: "Does the application need its database to start, or to serve that page? Most do (yes or no)",
-        usual: "no"
+        defaultAnswer: "no"
     )
-    static func startTime(usual: String) -> Question {
+    static func startTime(defaultAnswer: String) -> Question {
         Question(
             option: "--start-time",
             text: "Time that a restart of the application may take before it starts a failover",
-            usual: usual
+            defaultAnswer: defaultAnswer
         )
     }
     static let takeOver = Question(
@@ -279,7 +281,9 @@ private enum Questions {
     )
     static let dns = Question(option: "--dns", text: "DNS name that is to follow the application (none: not now)")
     static let dnsServer = Question(option: "--dns-server", text: "Primary name server of its zone")
-    static func dnsZone(usual: String) -> Question { Question(option: "--dns-zone", text: "Zone", usual: usual) }
+    static func dnsZone(defaultAnswer: String) -> Question {
+        Question(option: "--dns-zone", text: "Zone", defaultAnswer: defaultAnswer)
+    }
     static let dnsKey = Question(option: "--dns-key", text: "File of the TSIG key")
     static let alerts = Question(option: "--alerts", text: "URL to which alerts are posted (none: not now)")
 }

@@ -2,21 +2,22 @@ import Client
 import Domain
 import Foundation
 
-/// Takes what options say, and asks the person at the terminal for the rest.
+/// Takes values from options, and prompts on the terminal for the rest.
 struct Interview {
     struct Question {
-        /// What says the same on the command line.
+        /// The equivalent command-line option.
         let option: String
         let text: String
-        /// What an empty answer means, and a missing option.
-        var usual = ""
+        /// The default, for an empty answer or a missing option.
+        var defaultAnswer = ""
     }
 
     let environment: CommandEnvironment
-    /// Otherwise a missing option means the usual answer.
+    /// Whether to prompt. Otherwise a missing option takes its default.
     let isAsking: Bool
 
-    /// The value of an answer. `read` makes it of the text, which is empty where there is no answer, or says what to write instead.
+    /// The parsed answer. `read` parses the text, which is empty if there is no answer, or throws an error that says
+    /// what to enter.
     func answer<Value>(
         _ question: Question,
         given: String?,
@@ -24,17 +25,17 @@ struct Interview {
     ) async throws(CommandFailure) -> Value {
         guard given == nil, isAsking else {
             do {
-                return try read(given ?? question.usual)
+                return try read(given ?? question.defaultAnswer)
             } catch {
                 throw CommandFailure(error.outcome, "\(question.option): \(error.message)")
             }
         }
         while true {
-            let usual = question.usual.isEmpty ? "" : " [\(question.usual)]"
-            environment.terminal.write("\(question.text)\(usual): ")
+            let defaultAnswer = question.defaultAnswer.isEmpty ? "" : " [\(question.defaultAnswer)]"
+            environment.terminal.write("\(question.text)\(defaultAnswer): ")
             let answer = try await typedLine()
             do {
-                return try read(answer.isEmpty ? question.usual : answer)
+                return try read(answer.isEmpty ? question.defaultAnswer : answer)
             } catch {
                 environment.print(StyledText("  \(error.message)", .warning))
             }
@@ -47,12 +48,12 @@ struct Interview {
             case .complete(let line): return line.trimmingCharacters(in: .whitespaces)
             case .ended: throw Self.stopped
             case .pending:
-                do { try await environment.wait(Self.looking) } catch { throw Self.stopped }
+                do { try await environment.wait(Self.inputPollInterval) } catch { throw Self.stopped }
             }
         }
     }
 
     private static let stopped = CommandFailure(.failed, "stopped: nothing was written")
-    /// Short enough to go on at once.
-    private static let looking = Duration.milliseconds(50)
+    /// Short enough to feel immediate.
+    private static let inputPollInterval = Duration.milliseconds(50)
 }

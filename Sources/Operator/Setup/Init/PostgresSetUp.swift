@@ -10,7 +10,7 @@ struct PostgresSetUp: Hashable, Sendable {
     let port: UInt16
     private let passwords: [String]
 
-    /// Reads what a person wrote: `15/main`, or `15`.
+    /// Parses `15/main` or `15`.
     init(_ text: String, port: UInt16) throws(CommandFailure) {
         guard
             let (_, number, name) = text.wholeMatch(of: /([0-9]{1,3})(?:\/([A-Za-z0-9][A-Za-z0-9_.-]{0,62}))?/)?.output,
@@ -29,8 +29,8 @@ struct PostgresSetUp: Hashable, Sendable {
     static let markName = "postgres-prepared"
     static let loginFile = "database.dsn"
 
-    /// The lines of agent.yaml on a host that only looks at the server.
-    var looking: String { "databases:\n  \"\(name)\": {dsn_file: \(Self.loginFile)}\n" }
+    /// The lines of agent.yaml on a host that only monitors the server.
+    var monitoringSettings: String { "databases:\n  \"\(name)\": {dsn_file: \(Self.loginFile)}\n" }
 
     /// The connection string by which agents reach a server.
     func login(to host: String) -> String { login("holdfast", passwords[0], host) }
@@ -80,7 +80,7 @@ struct PostgresSetUp: Hashable, Sendable {
     }
 }
 
-// It never removes data: only a server without any becomes a copy, and even its directory is kept.
+// The script never deletes data: only an empty server becomes a replica, and even its old directory is kept.
 extension PostgresSetUp {
     private static let functions = #"""
 

@@ -2,7 +2,7 @@ import Client
 import Domain
 import Foundation
 
-/// What has to be done with the files of `holdfast init`. It is kept as set-up.json, for `holdfast check`.
+/// The deployment steps for the files of `holdfast init`. Stored as set-up.json for `holdfast check`.
 struct SetUp: Codable, Hashable, Sendable {
     struct Host: Codable, Hashable, Sendable {
         let address: String
@@ -40,7 +40,7 @@ struct SetUpProgress {
     var isDNSAdopted = false
 }
 
-/// One thing to do, ready to be copied.
+/// One set-up step, with a command to copy.
 struct SetUpStep: Encodable, Hashable {
     let title: String
     /// For the hosts that still need it.
@@ -51,7 +51,7 @@ struct SetUpStep: Encodable, Hashable {
 }
 
 extension SetUp {
-    /// The way to a guarded application.
+    /// The steps that lead to a protected application.
     func steps(in directory: ClusterDirectory, _ done: SetUpProgress, _ environment: CommandEnvironment) -> [SetUpStep]
     {
         let plan = ShellText.word("\(directory.path)/\(application).yaml")
@@ -128,7 +128,7 @@ extension SetUp {
         return "for host in \(hosts.joined(separator: " ")); do \(command("$host")) || break; done"
     }
 
-    /// Never in the place of another cluster's files.
+    /// Never overwrites another cluster's configuration.
     private static func operatorCommand(_ directory: ClusterDirectory, _ environment: CommandEnvironment) -> String {
         let files = ShellText.word(directory.operatorFolder)
         guard ConnectionSettings.usualFile(in: environment).map(TextFile.exists) ?? false else {

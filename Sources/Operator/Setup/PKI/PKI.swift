@@ -90,7 +90,7 @@ private struct PKIListCommand: RunnableCommand {
     }
 }
 
-/// What `--output json` prints of the index: all that its file has, and which certificates are in use.
+/// The JSON output for the index: all that its file has, and which certificates are in use.
 private struct IndexView: Encodable {
     struct Certificate: Encodable {
         let entry: PKIIndex.Entry
@@ -198,7 +198,7 @@ struct DaysArgument: ExpressibleByArgument {
     private static let most = 36_500
 }
 
-/// Certificates as lines.
+/// Renders certificates as text.
 private enum CertificateText {
     static func lines(_ view: IndexView, _ times: TimeText) -> [StyledText] {
         guard !view.certificates.isEmpty else { return [StyledText("no certificate was issued yet", .faint)] }
@@ -207,7 +207,7 @@ private enum CertificateText {
             let entry = certificate.entry
             let region = entry.region.map { "\($0)/" } ?? ""
             table.add(
-                StyledText("\(entry.kind.rawValue) \(region)\(entry.name)\(entry.roleWords)"),
+                StyledText("\(entry.kind.rawValue) \(region)\(entry.name)\(entry.roleSuffix)"),
                 state(of: certificate, times),
                 StyledText(times.both(entry.expiresAt)),
                 StyledText(entry.serial, .faint)
@@ -225,7 +225,8 @@ private enum CertificateText {
         return rest < CertificateLife.warning ? StyledText("expires soon", .warning) : StyledText("in use", .good)
     }
 
-    /// What ends within ``CertificateLife/warning``, one line each; only the newest of a holder counts.
+    /// One warning for each item that expires within ``CertificateLife/warning``. Only a holder's newest certificate
+    /// counts.
     static func warnings(
         _ view: IndexView,
         _ directory: PKIDirectory,

@@ -8,7 +8,7 @@ struct CertificateSpec {
     /// Without names and addresses, a controller keeps those of its last certificate.
     var dnsNames: [String] = []
     var addresses: [String] = []
-    /// `nil`: a year, or as long as the authority itself is good.
+    /// `nil` means one year, or until the authority expires if that is sooner.
     var days: Int?
     /// Whether files of the same name are replaced.
     var isRenewal: Bool
@@ -18,17 +18,17 @@ extension PKIDirectory {
     /// Issues a certificate with a new key.
     ///
     /// The index is written first, so that the certificate can be revoked even if the rest fails.
-    func issue(_ order: CertificateSpec, now: Timestamp) throws(CommandFailure) -> PKIIndex.Entry {
+    func issue(_ spec: CertificateSpec, now: Timestamp) throws(CommandFailure) -> PKIIndex.Entry {
         try change { (index, authority) throws(CommandFailure) in
-            let holder = order.holder
+            let holder = spec.holder
             let file = "issued/\(holder.title)"
-            try checkFree(file, order, index)
-            var names = try hosts(for: order, after: index.certificates.last { $0.file == file })
+            try checkFree(file, spec, index)
+            var names = try hosts(for: spec, after: index.certificates.last { $0.file == file })
             names.uris = [holder.identity.uri(cluster: index.cluster)]
             let request = CertificateRequest(
                 name: holder.title,
                 names: names,
-                validity: Self.validity(order, authority, now)
+                validity: Self.validity(spec, authority, now)
             )
             let issued = try CommandFailure.wrapping { () throws(CryptographyError) in try authority.issue(request) }
             let entry = PKIIndex.Entry(
@@ -51,7 +51,7 @@ extension PKIDirectory {
         }
     }
 
-    /// That of the operator's last certificate: a renewal must not widen it.
+    /// The role of the operator's last certificate, because a renewal must not widen it.
     func role(of name: OperatorName) throws(CommandFailure) -> OperatorRole {
         try index().certificates.last { $0.kind == .operator && $0.name == name.rawValue }?.may ?? .act
     }
@@ -64,11 +64,11 @@ extension PKIDirectory {
     }
 
     private func hosts(
-        for order: CertificateSpec,
+        for spec: CertificateSpec,
         after last: PKIIndex.Entry?
     ) throws(CommandFailure) -> AlternativeNames {
-        let given = AlternativeNames(dnsNames: order.dnsNames, addresses: order.addresses)
-        guard let last, last.kind == .controller, order.dnsNames.isEmpty, order.addresses.isEmpty else { return given }
+        let given = AlternativeNames(dnsNames: spec.dnsNames, addresses: spec.addresses)
+        guard let last, last.kind == .controller, spec.dnsNames.isEmpty, spec.addresses.isEmpty else { return given }
         do throws(CommandFailure) {
             return try names(of: last)
         } catch {
@@ -77,36 +77,36 @@ extension PKIDirectory {
         }
     }
 
-    private func checkFree(_ file: String, _ order: CertificateSpec, _ index: PKIIndex) throws(CommandFailure) {
-        let holder = order.holder
+    private func checkFree(_ file: String, _ spec: CertificateSpec, _ index: PKIIndex) throws(CommandFailure) {
+        let holder = spec.holder
         let last = index.certificates.last { $0.file == file }
         guard let last else {
             guard !TextFile.exists("\(path)/\(file).crt") else {
                 throw CommandFailure(.refused, "\(path)/\(file).crt is not in the index: move it away first")
             }
             let places = index.certificates.filter { $0.name == holder.name }.compactMap(\.region?.rawValue)
-            if order.isRenewal, let region = holder.region, let suggestion = region.rawValue.suggestion(among: places) {
+            if spec.isRenewal, let region = holder.region, let suggestion = region.rawValue.suggestion(among: places) {
                 throw CommandFailure(.refused, "\(holder.name) has no certificate in \(region) to renew; \(suggestion)")
             }
             return
         }
-        // `agent-a-b-c` may be of the region a-b or a: the files of one are never put in the place of another's.
+        // `agent-a-b-c` may belong to region a-b or a. One holder's files must never replace another's.
         guard (last.kind, last.region, last.name) == (holder.kind, holder.region, holder.name) else {
             throw CommandFailure(.refused, "\(file).crt belongs to another holder (\(last.name)): choose another name")
         }
-        guard order.isRenewal || last.revokedAt != nil else {
+        guard spec.isRenewal || last.revokedAt != nil else {
             let advice = "use --renew for another one; the old one stays valid until it expires or is revoked"
             throw CommandFailure(.refused, "\(holder.title) has a certificate already: \(advice)")
         }
     }
 
     private static func validity(
-        _ order: CertificateSpec,
+        _ spec: CertificateSpec,
         _ authority: CertificateAuthority,
         _ now: Timestamp
     ) -> Validity {
         let start = now + (.zero - CertificateLife.clockSkew)
-        if let days = order.days { return Validity(notBefore: start, notAfter: now + CertificateLife.day * days) }
+        if let days = spec.days { return Validity(notBefore: start, notAfter: now + CertificateLife.day * days) }
         let end = now + CertificateLife.day * CertificateLife.issued
         return Validity(notBefore: start, notAfter: min(end, authority.certificate.notAfter))
     }
@@ -118,7 +118,7 @@ extension PKIDirectory {
             guard let place = index.certificates.firstIndex(where: { $0.serial == serial.hex }) else {
                 throw CommandFailure(.failed, "\(serial) was not issued here: see holdfast pki list")
             }
-            // Again is no error: the list that says so may not have been written the first time.
+            // Revoking twice is not an error: the first attempt may have failed to write the list.
             index.certificates[place].revokedAt = index.certificates[place].revokedAt ?? now
             try writeList(of: &index, signedBy: authority, days: CertificateLife.revocationList, now: now)
             return index.certificates[place]
@@ -172,10 +172,10 @@ struct CertificateHolder: Hashable, Sendable {
         }
     }
 
-    /// `nil` unless it is an operator who may not do everything.
+    /// `nil` unless the holder is an operator with a restricted role.
     var narrowRole: OperatorRole? { if case .operator(_, let role) = identity, role < .act { role } else { nil } }
 
-    /// What people read, and the name of its files: `agent-us-east-1-a1`, `controller-a`, `operator-ann`.
+    /// The display name and file name: `agent-us-east-1-a1`, `controller-a`, `operator-ann`.
     var title: String { ([kind.rawValue] + (region.map { [$0.rawValue] } ?? []) + [name]).joined(separator: "-") }
 
     /// Where the files belong.

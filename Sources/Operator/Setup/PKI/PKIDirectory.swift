@@ -39,7 +39,7 @@ struct PKIDirectory: Hashable, Sendable {
         }
     }
 
-    /// Reads and changes the index while no other command does.
+    /// Reads and changes the index under an exclusive lock.
     func change<Result>(
         _ body: (inout PKIIndex, CertificateAuthority) throws(CommandFailure) -> Result
     ) throws(CommandFailure) -> Result {
@@ -126,7 +126,7 @@ struct PKIDirectory: Hashable, Sendable {
 }
 
 extension PKIDirectory {
-    /// The directory and `issued` in it, for the owner's eyes only.
+    /// Creates the directory and `issued` in it, accessible only to the owner.
     func makeFolders() throws(CommandFailure) {
         do {
             try FileManager.default.createDirectory(
@@ -139,8 +139,8 @@ extension PKIDirectory {
         }
     }
 
-    /// Runs alone: two commands at once would lose one another's entries, and a certificate that is not in the index
-    /// can never be revoked.
+    /// Takes an exclusive lock. Concurrent commands would lose each other's entries, and a certificate that is missing
+    /// from the index can never be revoked.
     func withLock<Result>(_ body: () throws(CommandFailure) -> Result) throws(CommandFailure) -> Result {
         let file = open(lockFile, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard file >= 0 else {
@@ -150,32 +150,32 @@ extension PKIDirectory {
         guard flock(file, LOCK_EX | LOCK_NB) == 0 else {
             throw CommandFailure(.failed, "another command is using \(path): try again when it has ended")
         }
-        // Not by closing alone: a child that was just forked has the descriptor until it runs its own program.
+        // Closing is not enough: a newly forked child holds the descriptor until it calls exec.
         defer { flock(file, LOCK_UN) }
         return try body()
     }
 }
 
-/// What an authority remembers: every certificate it has issued, and which of them it has revoked.
+/// An authority's record of every certificate that it has issued or revoked.
 struct PKIIndex: Hashable, Codable {
     struct Entry: Hashable, Codable {
         var serial: String
         var kind: CertificateHolder.Kind
-        /// Where an agent stands.
+        /// An agent's region.
         var region: RegionID?
         var name: String
-        /// The path without its end `.crt` or `.key`, from the authority's directory on.
+        /// The path relative to the authority's directory, without the extension `.crt` or `.key`.
         var file: String
         var issuedAt: Timestamp
         var expiresAt: Timestamp
         var revokedAt: Timestamp?
-        /// `nil` unless it is of an operator who may not do everything.
+        /// `nil` unless the holder is an operator with a restricted role.
         var may: OperatorRole?
 
-        var roleWords: String { may.map { " (may \($0.rawValue))" } ?? "" }
+        var roleSuffix: String { may.map { " (may \($0.rawValue))" } ?? "" }
     }
 
-    /// Of this file's form.
+    /// The version of the file format.
     var version = 1
     var cluster: String
     /// The number of the last revocation list; it only grows (RFC 5280, 5.2.3).
@@ -184,7 +184,7 @@ struct PKIIndex: Hashable, Codable {
 
     init(cluster: String) { self.cluster = cluster }
 
-    /// Everything the next revocation list has to say.
+    /// The entries of the next revocation list.
     var revocations: [Revocation] {
         certificates.compactMap { entry in
             guard let time = entry.revokedAt, let serial = CertificateSerial(hex: entry.serial) else { return nil }

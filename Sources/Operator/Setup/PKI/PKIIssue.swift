@@ -84,7 +84,7 @@ private struct PKIIssueOperatorCommand: RunnableCommand {
     @Argument(help: "The operator's name, as it will be in the journal.") var name: OperatorName
     @Option(
         name: RoleName.option,
- help: ArgumentHelp("The role; by default that of the operator's last certificate, or admin.", valueName: "role")
+        help: ArgumentHelp("The role; by default that of the operator's last certificate, or admin.", valueName: "role")
     )
     var role: RoleName?
     @OptionGroup var options: IssueOptions
@@ -119,19 +119,19 @@ private struct IssueOptions: ParsableArguments {
         in environment: CommandEnvironment
     ) throws(CommandFailure) {
         let holder = CertificateHolder(identity: identity)
-        let order = CertificateSpec(
+        let spec = CertificateSpec(
             holder: holder,
             dnsNames: dnsNames,
             addresses: addresses,
             days: days?.days,
             isRenewal: renew
         )
-        let entry = try pki.directory.issue(order, now: environment.now)
+        let entry = try pki.directory.issue(spec, now: environment.now)
         let report = IssueReport(entry, try pki.directory.names(of: entry), in: pki.directory)
         let hosts = (report.dnsNames + report.addresses).joined(separator: ", ")
         let end = "valid until \(environment.times.both(entry.expiresAt)), serial \(entry.serial)"
         let lines = [
-            StyledText("issued \(holder.title)\(entry.roleWords)\(hosts.isEmpty ? "" : " for \(hosts)"), \(end)"),
+            StyledText("issued \(holder.title)\(entry.roleSuffix)\(hosts.isEmpty ? "" : " for \(hosts)"), \(end)"),
             StyledText("copy to \(holder.place), as \(holder.usualFile).crt: \(report.certificate)"),
             StyledText("copy there, readable by its user only, as \(holder.usualFile).key: \(report.key)"),
             StyledText(
@@ -146,7 +146,7 @@ private struct IssueOptions: ParsableArguments {
     }
 }
 
-/// What `--output json` prints of a new certificate.
+/// The JSON output for a new certificate.
 private struct IssueReport: Encodable {
     var outcome = "done"
     var serial: String

@@ -8,7 +8,7 @@ struct Curve {
         var at: Timestamp
         /// `nil` where it is unknown: that is a gap, never zero.
         var value: Duration?
-        /// It may have been worse.
+        /// The true value may have been worse.
         var isDoubtful = false
     }
 
@@ -18,7 +18,7 @@ struct Curve {
     /// Days follow each other and are joined by a line. Other points stand alone.
     let isDaily: Bool
 
-    /// - Parameter label: what it shows, for those who cannot see it.
+    /// - Parameter label: a description for screen readers.
     /// - Returns: its SVG.
     func html(_ label: String) -> HTML {
         guard let first = points.first?.at, let last = points.last?.at else { return "" }
@@ -48,7 +48,7 @@ struct Curve {
                 """
         }
         let allowed = limit.map { level(y($0), "limit", $0.text, note: "allowed") }
-        // Their words must not lie on each other.
+        // The labels must not overlap.
         let hasRoom = y(worst) < Self.bottom - 14 && limit.map { abs(y($0) - y(worst)) > 14 } ?? true
         let ends: HTML = """
             <text x="\(text: Self.left)" y="\(text: Self.bottom + 20)">\(text: first.day)</text>\

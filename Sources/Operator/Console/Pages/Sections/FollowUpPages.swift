@@ -17,10 +17,10 @@ extension Page {
         }
         let due = reviews.count { $0.due ?? never <= view.times.now }
         let title = due.headline("plan", "due for a review")
-        return Page(byDay: title, .table(["Plan", "Version", "Last review", "Next review", "Changed since"], rows))
+        return Page(section: title, .table(["Plan", "Version", "Last review", "Next review", "Changed since"], rows))
     }
 
-    /// The open ones, the first that is due first; and the latest that are done.
+    /// Open action items by due date, then the most recently completed ones.
     static func actions(_ all: [PromisedAction], _ view: RenderContext) -> Page {
         let (open, done) = (all.filter { $0.doneBy == nil }.sorted { $0.due < $1.due }, all.filter { $0.doneBy != nil })
         func rows(_ actions: some Sequence<PromisedAction>) -> HTML {
@@ -32,7 +32,7 @@ extension Page {
                 return """
                     <li id="action.\(text: one.id)">\(mark.html())<b>\(text: one.id) · \(text: one.owner)</b>\
                     <div><p class="lines">\(text: one.text)</p><p>\(state)\(maybe: incident)</p></div>\
-                    <span>\(view.asking("Done", "actions done \(one.id)", isButton: false), if: one.doneBy == nil)</span></li>
+                    <span>\(view.confirmationLink("Done", "actions done \(one.id)", isButton: false), if: one.doneBy == nil)</span></li>
                     """
             }
             return #"<ul class="rows">\#(each: rows)</ul>"#
@@ -42,6 +42,6 @@ extension Page {
             \(rows(open))<p>To add one: <code>holdfast actions add TEXT --owner NAME --due 14d</code></p>\
             \("<section><h2>Done</h2>\(rows(done.suffix(100).reversed()))</section>", if: !done.isEmpty)
             """
-        return Page(byDay: title, main)
+        return Page(section: title, main)
     }
 }

@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// All agents as counts, and of those that are asked for a hundred at a time: at first the ones that are not well.
+/// Agent counts, and the matching agents in pages of 100. By default it lists the unhealthy ones.
 struct AgentsPage {
     private let census: CensusView
     private let filter: AgentFilter
@@ -35,7 +35,7 @@ struct AgentsPage {
             placeholder="Agent, or application/check" aria-label="Find an agent, or those that see a check down"><button>Find</button></form>\
             \(chosen)
             """
-        return Page(byDay: title, main, hasFields: true)
+        return Page(section: title, main, hasFields: true)
     }
 
     private func place(_ filter: AgentFilter) -> String {
@@ -64,7 +64,7 @@ struct AgentsPage {
 
     private var checks: HTML {
         let rows = census.checks.prefix(Self.mostChecks).map { one -> HTML in
-            "<li>\(Mark.no.html())\(view.link(one.name, to: place(AgentFilter(find: one.name))))<p>\(text: one.words)</p></li>"
+            "<li>\(Mark.no.html())\(view.link(one.name, to: place(AgentFilter(find: one.name))))<p>\(text: one.outageText)</p></li>"
         }
         let more: HTML =
             "<p>And \(text: census.checks.count - Self.mostChecks) more: <code>holdfast agents census</code></p>"
@@ -98,12 +98,12 @@ struct AgentsPage {
             case .drained: .later
             case .troubled, .notWell, nil: .ask
             }
-        let order = one.isDrained ? ("Undrain", "undrain") : ("Drain", "drain")
+        let action = one.isDrained ? ("Undrain", "undrain") : ("Drain", "drain")
         return """
             <li id="agent.\(text: one.agent)">\(mark.html(one.state?.rawValue))<b>\(text: one.agent)</b><div><p>\(text: one.region) · \(HTML(AgentText.state(of: one))) · \
             \(text: heard)</p>\(each: notes.prefix(Self.mostNotes).map { "<p>\(HTML($0))</p>" })\
             \(#"<p class="soft">and \#(text: notes.count - Self.mostNotes) more</p>"#, if: notes.count > Self.mostNotes)</div>\
-            <span>\(view.asking(order.0, "agents \(order.1) \(one.agent)", isButton: false))</span></li>
+            <span>\(view.confirmationLink(action.0, "agents \(action.1) \(one.agent)", isButton: false))</span></li>
             """
     }
 

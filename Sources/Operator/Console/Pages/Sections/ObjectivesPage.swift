@@ -15,11 +15,11 @@ extension Page {
             ]
         }
         let table = HTML.table(["Application", "Data lost", "Allowed (RPO)", "Recovery", "Allowed (RTO)"], rows)
-        return Page(byDay: "What a failover would cost now", "<p>A name leads to its last 14 days.</p>\(table)")
+        return Page(section: "What a failover would cost now", "<p>A name leads to its last 14 days.</p>\(table)")
     }
 }
 
-/// How one application has kept its objectives: two curves against the plan's limits, each with its figures.
+/// One application's history against its objectives: two charts with the plan's limits, each with a table.
 struct ObjectivesPage {
     let history: ObjectivesHistoryView
     let view: RenderContext
@@ -33,7 +33,7 @@ struct ObjectivesPage {
             <section><h2>Time to recover</h2>\(recoveries)</section></div>\
             <div class="acts"><a class="button" href="\(text: file)">Save the days as CSV</a></div>
             """
-        return Page(byDay: "Objectives of \(history.application)", main, isLive: false)
+        return Page(section: "Objectives of \(history.application)", main, isLive: false)
     }
 
     private var exposure: HTML {
@@ -77,7 +77,7 @@ struct ObjectivesPage {
 }
 
 extension ObjectivesHistoryView {
-    /// In seconds; what is unknown stays empty.
+    /// Values are in seconds; unknown values are empty.
     var csv: String {
         let rows = days.reversed().map { day in
             let times = [day.worst, objectives.rpo, day.exceeded, day.unknown, day.watched]

@@ -5,7 +5,7 @@ import PlanFile
 import Reports
 import Runbook
 
-/// One plan as the document that people act by, with its versions; or what differs between two of them.
+/// A plan rendered as a document with its version history, or the difference between two versions.
 struct PlanPage {
     private let record: PlanDocument.Record
     private let revisions: [PlanRevision]
@@ -33,7 +33,7 @@ struct PlanPage {
             ?? "The plan of \(id), version \(shown.version)"
         let main: HTML =
             #"<div class="beside">\#(versions)<div class="report">\#(other.map(difference) ?? document)</div></div>"#
-        return Page(byDay: title, main, isLive: false)
+        return Page(section: title, main, isLive: false)
     }
 
     private var document: HTML {
@@ -83,7 +83,7 @@ struct PlanPage {
         return """
             <section class="side"><h2>Versions</h2><ul class="plain">\(each: rows)</ul>\
             \("<p>Earlier ones: <code>holdfast plan history \(text: id)</code></p>", if: revisions.count > Self.most)\(compare, if: revisions.count > 1)\
-            <div class="acts">\(view.asking("I have reviewed version \(record.applied.version)", "plan review \(id)"))</div></section>
+            <div class="acts">\(view.confirmationLink("I have reviewed version \(record.applied.version)", "plan review \(id)"))</div></section>
             """
     }
 

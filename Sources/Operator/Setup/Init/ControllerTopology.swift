@@ -2,7 +2,7 @@ import Cryptography
 import Domain
 
 /// A controller, and where it runs.
-struct ControllerSeat: Hashable, Sendable {
+struct ControllerNode: Hashable, Sendable {
     let id: ControllerID
     let region: RegionID
     let host: HostAddress
@@ -15,8 +15,8 @@ struct ControllerSeat: Hashable, Sendable {
 }
 
 /// The one or three controllers of a cluster, and their files. Each of three has a member of etcd on its host.
-struct ControllerSeats: Hashable, Sendable {
-    let all: [ControllerSeat]
+struct ControllerTopology: Hashable, Sendable {
+    let all: [ControllerNode]
 
     static let port: UInt16 = 7420
 
@@ -26,18 +26,18 @@ struct ControllerSeats: Hashable, Sendable {
     var line: String { "controllers: [\(all.map { "\"\($0.host)\"" }.joined(separator: ", "))]" }
 
     /// controller.yaml.
-    func configuration(of seat: ControllerSeat) -> String {
-        "region: \(seat.region)\n\(Self.backups)" + (isSingle ? "" : etcdSettings(of: seat, initial: all.map(\.id)))
+    func configuration(of node: ControllerNode) -> String {
+        "region: \(node.region)\n\(Self.backups)" + (isSingle ? "" : etcdSettings(of: node, initial: all.map(\.id)))
     }
 
     static let backups = "backup_dir: /var/lib/holdfast/controller/backups\n"
 
-    /// The last lines of controller.yaml: how it finds the others.
-    func etcdSettings(of seat: ControllerSeat, initial: [ControllerID]) -> String {
-        let endpoints = ([seat] + others(seat)).map { "\"\(clientURL($0))\"" }.joined(separator: ", ")
+    /// The end of controller.yaml: the advertised address and the etcd settings.
+    func etcdSettings(of node: ControllerNode, initial: [ControllerID]) -> String {
+        let endpoints = ([node] + others(node)).map { "\"\(clientURL($0))\"" }.joined(separator: ", ")
         let first = initial.map { "\"\($0)\"" }.joined(separator: ", ")
         return """
-            advertise: "\(seat.host.inURL):\(Self.port)"
+            advertise: "\(node.host.inURL):\(Self.port)"
             etcd:
               endpoints: [\(endpoints)]
               trust: etcd-ca.crt

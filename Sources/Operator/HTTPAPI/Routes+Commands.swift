@@ -4,7 +4,7 @@ import OperatorAPI
 import Reports
 
 extension Field where Value == Bool {
-    fileprivate static let dryRun = truth("dryRun", "Show what would happen, and change nothing.")
+    fileprivate static let dryRun = boolean("dryRun", "Show what would happen, and change nothing.")
 }
 
 extension Field where Value == StepID {
@@ -24,13 +24,13 @@ extension Field where Value == ControllerID {
 }
 
 extension Input {
-    /// Where the command line needs none either.
+    /// An optional reason, for commands where the CLI does not require one either.
     fileprivate func anyReason() throws(CommandFailure) -> String { try maybe(.reason) ?? "no reason given" }
 }
 
-// The table of routes: what can be ordered.
+// The routes for mutating commands.
 extension Route {
-    static let orders = recovery + incidents + upkeep
+    static let commands = recovery + incidents + administration
 
     private static let recovery: [Route] = [
         post(
@@ -161,14 +161,14 @@ extension Route {
         output: .report([])
     ) { input throws(CommandFailure) in
         let question: QuestionID = try input.take(.name("question", "The question's id.", example: "Q-1"))
-        let isApproved = try input.take(.truth("isApproved", "Whether it is a yes."))
-        let order = OperatorCommand.answer(question, isApproved: isApproved, reason: try input.anyReason())
+        let isApproved = try input.take(.boolean("isApproved", "Whether it is a yes."))
+        let command = OperatorCommand.answer(question, isApproved: isApproved, reason: try input.anyReason())
         let meaning =
             "The loss of the briefing that the person has read. If a yes would cost clearly more by now, nothing is done."
         let seen = try input.maybe(.duration("seenLoss", meaning, example: "41s", mayBeZero: true))
-        return Work(command: order) { visitor throws(CommandFailure) in
-            if let seen, isApproved { try await visitor.require(seen, isLossOf: question) }
-            return try await visitor.give(order)
+        return Work(command: command) { caller throws(CommandFailure) in
+            if let seen, isApproved { try await caller.require(seen, isLossOf: question) }
+            return try await caller.submit(command)
         }
     }
 
@@ -235,7 +235,7 @@ extension Route {
         },
     ]
 
-    private static let upkeep: [Route] = [
+    private static let administration: [Route] = [
         post(
             "/plans",
             "applyPlan",
@@ -287,7 +287,7 @@ extension Route {
             input throws(CommandFailure) in
             .undrain(
                 agent: try input.take(.agent),
-                hasRejoined: try input.maybe(.truth("rejoined", "Its replaced database has rejoined as a standby."))
+                hasRejoined: try input.maybe(.boolean("rejoined", "Its replaced database has rejoined as a standby."))
                     ?? false,
                 reason: try input.take(.reason)
             )
@@ -354,15 +354,15 @@ extension Route {
         output: .view(Token.Report.self)
     ) { input throws(CommandFailure) in
         let token = Token()
-        let order = OperatorCommand.addToken(
+        let command = OperatorCommand.addToken(
             try input.take(.name("name", "For the journal.", example: "ci", longest: 63)),
             digest: token.digest,
             may: try input.take(Field<RoleName>.choice("may", "What it allows.")).role,
             lasts: try input.take(.duration("for", "How long it is good.", example: "1h")),
             reason: try input.anyReason()
         )
-        return Work(command: order) { visitor throws(CommandFailure) in
-            do throws(CommandFailure) { return try .json(token.report(try await visitor.cluster.send(order))) } catch {
+        return Work(command: command) { caller throws(CommandFailure) in
+            do throws(CommandFailure) { return try .json(token.report(try await caller.cluster.send(command))) } catch {
                 guard error.detail == .call(.keyReused) else { throw error }
                 let remedy =
                     "if that has added this token, it cannot be shown again: remove it, and add it with another key"
@@ -374,8 +374,8 @@ extension Route {
     }
 }
 
-extension Route.Visitor {
-    /// A question that is no longer open is left to the controllers: they know whether this very answer has closed it.
+extension Route.Caller {
+    /// A closed question is left to the controllers, which know whether this same request closed it.
     fileprivate func require(_ seen: Duration, isLossOf question: QuestionID) async throws(CommandFailure) {
         let status = try await cluster.ask(.status)
         guard status.questions.contains(where: { $0.id == question }) else { return }

@@ -23,9 +23,9 @@ extension Field where Value == Int {
     fileprivate static let position = number("after", "The last position of the journal that you have; by default 0.")
 }
 
-// The table of routes: what can be asked.
+// The routes for queries.
 extension Route {
-    static let all = now + records + orders
+    static let all = now + records + commands
 
     private static let now: [Route] = [
         get("/status", "getStatus", "The whole cluster.", like: "status") { _ in .status },
@@ -54,7 +54,9 @@ extension Route {
         ) {
             input throws(CommandFailure) in
             let application = try input.take(.application)
-            return Part(.status) { status throws(CommandFailure) in try status.applications.only(application)[0].told }
+            return Part(.status) { status throws(CommandFailure) in
+                try status.applications.only(application)[0].effectiveBriefing
+            }
         },
         get("/readiness", "listReadiness", "Whether a failover of each application would succeed now.", like: "ready") {
             _ in .ready
@@ -165,7 +167,7 @@ extension Route {
         },
         get("/incidents", "listIncidents", "The open incidents.", like: "incidents list") {
             input throws(CommandFailure) in
-            .incidents(includeResolved: try input.maybe(.truth("all", "Those that are resolved too.")) ?? false)
+            .incidents(includeResolved: try input.maybe(.boolean("all", "Those that are resolved too.")) ?? false)
         },
         get("/incidents/{incident}", "getIncident", "An incident with its timeline.", like: "incidents show {incident}")
         {
@@ -174,7 +176,7 @@ extension Route {
         report,
         get("/actions", "listActions", "What was promised, and the reviews of the plans.", like: "actions list") {
             input throws(CommandFailure) in
-            .followUps(includeDone: try input.maybe(.truth("all", "Those that are done too.")) ?? false)
+            .followUps(includeDone: try input.maybe(.boolean("all", "Those that are done too.")) ?? false)
         },
         part("/journal", "readJournal", "Records in their order; none after the last.", like: nil) {
             input throws(CommandFailure) in
@@ -198,14 +200,14 @@ extension Route {
         output: .document
     ) { input throws(CommandFailure) in
         let question = OperatorQuestion<IncidentView>.incident(try input.take(.incident))
-        return Work(command: question.command) { visitor throws(CommandFailure) in
-            let wanted = visitor.headers["accept", default: ""].prefix { $0 != "," && $0 != ";" }
+        return Work(command: question.command) { caller throws(CommandFailure) in
+            let wanted = caller.headers["accept", default: ""].prefix { $0 != "," && $0 != ";" }
             let form = ReportForm(rawValue: wanted.lowercased())
-            let incident = try await visitor.cluster.ask(question)
+            let incident = try await caller.cluster.ask(question)
             let text = try await (form ?? .markdown).text(
                 of: incident,
-                from: visitor.cluster,
-                at: visitor.environment.now
+                from: caller.cluster,
+                at: caller.environment.now
             )
             guard let form else { return try .json(["document": text]) }
             return PageReply(status: 200, type: "\(form.rawValue); charset=utf-8", body: text)

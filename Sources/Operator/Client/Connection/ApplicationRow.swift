@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// A view of which controllers give one for each application.
+/// A view of which there is one per application.
 package protocol ApplicationRow {
     var application: ApplicationID { get }
 }
@@ -11,7 +11,7 @@ extension ReadinessView: ApplicationRow {}
 extension ObjectivesView: ApplicationRow {}
 
 extension Array where Element: ApplicationRow {
-    /// Those of that application; all for `nil`.
+    /// The rows of that application, or all rows for `nil`.
     package func only(_ application: ApplicationID?) throws(CommandFailure) -> Self {
         guard let application else { return self }
         let own = filter { $0.application == application }

@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Reports
 
-/// The pages for the questions that people have by day. The raw value is the first part of each one's address.
+/// The pages for routine work outside incidents. The raw value is the first segment of the page's path.
 enum ConsoleSection: String, CaseIterable {
     case readiness, objectives, drills, agents, plans, journal, actions
 
@@ -20,12 +20,12 @@ enum ConsoleSection: String, CaseIterable {
     }
 
     /// - Parameters:
-    ///   - name: the second part of the address, if it has one.
-    ///   - fields: those of its query.
-    ///   - cluster: whom to ask.
-    ///   - view: who looks.
+    ///   - name: the second path segment, if any.
+    ///   - fields: the query parameters.
+    ///   - cluster: the controllers to query.
+    ///   - view: the session and the current status.
     /// - Returns: the page.
-    /// - Throws: if the controllers do not answer, or know no such thing.
+    /// - Throws: if the controllers do not respond, or the subject does not exist.
     func page(
         _ name: String?,
         _ fields: [String: String],
@@ -49,16 +49,16 @@ enum ConsoleSection: String, CaseIterable {
 }
 
 extension Page {
-    /// For a phone, whose bar has no room for them.
+    /// Lists the sections on phones, where the navigation bar has no room for them.
     static func more(_ view: RenderContext) -> Page {
-        let rows = ConsoleSection.allCases.map { screen -> HTML in
-            "<li>\(Mark.later.html())\(view.link(screen.rawValue.asSentence, to: view.places.place(of: screen)))<p>\(text: screen.question)</p></li>"
+        let rows = ConsoleSection.allCases.map { section -> HTML in
+            "<li>\(Mark.later.html())\(view.link(section.rawValue.asSentence, to: view.places.place(of: section)))<p>\(text: section.question)</p></li>"
         }
         return Page(title: "More", main: #"<h1>More</h1><ul class="rows">\#(each: rows)</ul>"#, isLive: false)
     }
 
-    /// One that asks the controllers for more than their status, and so is fetched again less often.
-    init(byDay title: String, _ rest: HTML, isLive: Bool = true, hasFields: Bool = false) {
+    /// A section page. It queries more than the status, so it is refreshed less often.
+    init(section title: String, _ rest: HTML, isLive: Bool = true, hasFields: Bool = false) {
         self.init(
             title: title,
             main: "<h1>\(text: title)</h1>\(rest)",

@@ -14,8 +14,8 @@ struct DrillsPage {
 
     /// - Parameters:
     ///   - month: such as `2026-12`; by default the present one.
-    ///   - cluster: whom to ask.
-    ///   - view: who looks.
+    ///   - cluster: the controllers to query.
+    ///   - view: the session and the current status.
     /// - Throws: if the controllers do not answer.
     init(month: String?, _ cluster: Cluster, _ view: RenderContext) async throws(CommandFailure) {
         drills = try await cluster.ask(.drills)
@@ -26,10 +26,10 @@ struct DrillsPage {
 
     var page: Page {
         guard !drills.isEmpty else {
-            return Page(byDay: "No plan has drills", "<p>Add <code>drills</code> to a plan, and apply it.</p>")
+            return Page(section: "No plan has drills", "<p>Add <code>drills</code> to a plan, and apply it.</p>")
         }
         let title = drills.count(where: \.isOverdue).headline("drill", "overdue")
-        return Page(byDay: title, "\(calendar)<section><h2>The next first</h2>\(list)</section>")
+        return Page(section: title, "\(calendar)<section><h2>The next first</h2>\(list)</section>")
     }
 
     private var list: HTML {
@@ -42,7 +42,7 @@ struct DrillsPage {
             return [
                 "\(mark.html()) <b>\(text: one.drill)</b> of \(text: one.application)",
                 "\(text: one.every.text)", last ?? "never", HTML(DrillText.next(one, view.times)),
-                view.asking("Run now", "drill run \(one.application) \(one.drill)", isButton: false),
+                view.confirmationLink("Run now", "drill run \(one.application) \(one.drill)", isButton: false),
             ]
         }
         return .table(["Drill", "Every", "Last", "Next", "Order"], rows)
@@ -85,7 +85,7 @@ struct DrillsPage {
             """
     }
 
-    /// By their days; what went wrong comes first. One that is due stands at today.
+    /// Keyed by day, failures first. A drill that is already due appears under today.
     private var entries: [Int64: [HTML]] {
         let isAlone = Set(drills.map(\.application)).count == 1
         func name(_ drill: DrillID?, of application: ApplicationID) -> String {

@@ -25,14 +25,14 @@ extension Page {
                 \(each: places.compactMap(\.self).map { " · \(view.link($0, to: $1))" })</p></li>
                 """
         }
-        func turn(_ words: String, to position: UInt64?) -> HTML {
+        func turn(_ label: String, to position: UInt64?) -> HTML {
             let place = view.places.place(of: .journal, query: position.map { ["to": "\($0)"] } ?? [:])
-            return #"<a class="button" href="\#(text: place)">\#(text: words)</a>"#
+            return #"<a class="button" href="\#(text: place)">\#(text: label)</a>"#
         }
         let main: HTML = """
             <section class="did" id="records"><p class="soft">The newest first. What people did is in bold.</p><ol>\(each: rows)</ol></section>\
             <div class="acts">\(turn("Newer", to: last + most < end ? last + most : nil), if: last < end)\(turn("Older", to: before), if: before > 0)</div>
             """
-        return Page(byDay: "Journal", main, isLive: chosen == nil)
+        return Page(section: "Journal", main, isLive: chosen == nil)
     }
 }

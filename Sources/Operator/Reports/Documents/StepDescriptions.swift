@@ -1,8 +1,8 @@
 import Domain
 import Runbook
 
-/// The steps of one scenario in people's words, with the names that they have while the home region is active.
-struct StepWords {
+/// Describes a scenario's steps in prose, with the region names that apply while the home region is active.
+struct StepDescriptions {
     private let plan: Plan
     private let scenario: Scenario
     private let source: PlannedRegion?
@@ -58,7 +58,7 @@ struct StepWords {
         }
     }
 
-    /// How people do the same without a controller; `nil` where there is nothing to do.
+    /// The manual equivalent without a controller; `nil` if there is nothing to do.
     func byHand(_ step: Step) -> Document.Prose? {
         let place = text("region", of: step).map { "On an agent's host in \($0): " } ?? ""
         if let own = step.byHand { return [.code(filled(own))] }
@@ -70,7 +70,7 @@ struct StepWords {
         case .agent(let kind):
             return [
                 .text(place),
-                .code((["holdfast-agent"] + words(of: kind, step)).map(ShellText.word).joined(separator: " ")),
+                .code((["holdfast-agent"] + arguments(of: kind, step)).map(ShellText.word).joined(separator: " ")),
             ]
         case .controller(.dnsFailover): return group(of: step).map(redirection)
         case .controller(.httpVerify): return [.code("curl -fI \(ShellText.word(text("url", of: step) ?? ""))")]
@@ -91,7 +91,7 @@ struct StepWords {
         return ["Set at your DNS provider: ", .code(records.joined(separator: "; "))]
     }
 
-    private func words(of kind: AgentStep, _ step: Step) -> [String] {
+    private func arguments(of kind: AgentStep, _ step: Step) -> [String] {
         let name = text(kind.subject.rawValue, of: step) ?? ""
         func options(_ keys: String...) -> [String] {
             keys.flatMap { key in text(key, of: step).map { ["--\(key.replacing("_", with: "-"))", $0] } ?? [] }
@@ -121,7 +121,7 @@ struct StepWords {
 
     private func name(of region: PlannedRegion?) -> String { region?.id.rawValue ?? "the region that takes over" }
 
-    /// With what each placeholder stands for.
+    /// The text with its placeholders substituted.
     func filled(_ text: String) -> String {
         text.replacing(/\{\{\s*([^}]*?)\s*\}\}/) { match in
             let parts = match.1.split(separator: ".").map(String.init)

@@ -2,7 +2,7 @@ import Client
 import Domain
 import OperatorAPI
 
-/// Would a failover succeed now? What is not ready comes first, and of that the longest trouble.
+/// Failover readiness. Applications that are not ready come first, longest-standing first.
 struct ReadinessPage {
     private let all: [ReadinessView]
     private let objectives: [ApplicationID: [ObjectivesView]]
@@ -17,8 +17,8 @@ struct ReadinessPage {
     }
 
     var page: Page {
-        guard !all.isEmpty else { return Page(byDay: "No plan is applied yet", "") }
-        func order(_ one: ReadinessView) -> (Int, Timestamp, ApplicationID) {
+        guard !all.isEmpty else { return Page(section: "No plan is applied yet", "") }
+        func sortKey(_ one: ReadinessView) -> (Int, Timestamp, ApplicationID) {
             (one.isReady ? 2 : one.obstacles.isEmpty ? 1 : 0, one.since ?? view.times.now, one.application)
         }
         let title =
@@ -28,7 +28,10 @@ struct ReadinessPage {
                 ? "A failover would succeed now"
                 : all[0].obstacles.isEmpty
                     ? "It is not known yet whether a failover would succeed" : "A failover would not succeed now"
-        return Page(byDay: title, #"<ul class="rows">\#(each: all.sorted { order($0) < order($1) }.map(row))</ul>"#)
+        return Page(
+            section: title,
+            #"<ul class="rows">\#(each: all.sorted { sortKey($0) < sortKey($1) }.map(row))</ul>"#
+        )
     }
 
     private func row(_ one: ReadinessView) -> HTML {
@@ -59,10 +62,10 @@ struct ReadinessPage {
             "loses at most \(TimeText.short($0.loss))"
         }
         let drilled = drills[one.application]?.compactMap(\.succeededAt).max()
-        let words = [
+        let facts = [
             time, loss, drilled.map { "last good drill \(view.times.relative($0))" } ?? "no drill has succeeded yet",
         ]
-        let dryRun = view.asking("Dry run of a switchover", "switchover \(one.application)", isButton: false)
-        return " · \(text: words.compactMap(\.self).joined(separator: " · ")) · \(dryRun)"
+        let dryRun = view.confirmationLink("Dry run of a switchover", "switchover \(one.application)", isButton: false)
+        return " · \(text: facts.compactMap(\.self).joined(separator: " · ")) · \(dryRun)"
     }
 }
