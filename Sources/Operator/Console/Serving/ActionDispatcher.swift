@@ -1,0 +1,96 @@
+import Client
+import Domain
+import OperatorAPI
+import Reports
+
+/// Executes console actions at most once, and only if the cost is still what the operator saw.
+actor ActionDispatcher {
+    /// The outcome of a submitted action.
+    enum Outcome: Sendable {
+        case pending
+        case done(String, at: Timestamp)
+        /// The controllers refused it, or the outcome is unknown.
+        case failed(String)
+        /// It was not sent.
+        case withheld(String)
+    }
+
+    struct Submission: Sendable {
+        let action: ConsoleAction
+        var outcome = Outcome.pending
+    }
+
+    private let cluster: Cluster
+    private let poller: StatusPoller
+    private let environment: CommandEnvironment
+    /// The oldest first.
+    private var submissions: [(key: String, submission: Submission, work: Task<Void, Never>)] = []
+
+    init(_ cluster: Cluster, _ poller: StatusPoller, in environment: CommandEnvironment) {
+        self.cluster = cluster
+        self.poller = poller
+        self.environment = environment
+    }
+
+    /// - Parameters:
+    ///   - action: the submitted action.
+    ///   - key: the form's idempotency key. A resubmitted form gets the outcome of the first submission.
+    ///   - seen: the cost displayed next to the button, if any.
+    /// - Returns: the outcome after a short wait.
+    func take(_ action: ConsoleAction, key: String, seen: ConfirmedCost?) async -> Outcome {
+        if submission(key) == nil {
+            let work = Task { note(await execute(action, seen: seen), of: key) }
+            submissions = submissions.suffix(Self.mostKept - 1) + [(key, Submission(action: action), work)]
+        }
+        let work = submissions.first { $0.key == key }?.work
+        _ = await environment.result(within: .seconds(3)) { await work?.value }
+        return submission(key)?.outcome ?? .pending
+    }
+
+    func submission(_ key: String) -> Submission? { submissions.first { $0.key == key }?.submission }
+
+    private func note(_ outcome: Outcome, of key: String) {
+        if let index = submissions.firstIndex(where: { $0.key == key }) {
+            submissions[index].submission.outcome = outcome
+        }
+    }
+
+    private func execute(_ action: ConsoleAction, seen: ConfirmedCost?) async -> Outcome {
+        do throws(CommandFailure) {
+            if let seen, let objection = try await objection(to: action, seen: seen) { return .withheld(objection) }
+            let answer = try await cluster.send(action.command)
+            _ = await poller.latest(isRenewed: true)
+            return .done(answer.message, at: environment.now)
+        } catch {
+            return .failed(error.message)
+        }
+    }
+
+    private func objection(to action: ConsoleAction, seen: ConfirmedCost) async throws(CommandFailure) -> String? {
+        if let move = action.move { return seen.objection(to: ConfirmedCost(try await cluster.dryRun(move))) }
+        guard let status = try? await cluster.ask(.status) else {
+            return "The controllers cannot tell now what it would cost"
+        }
+        let choices = action.choices(in: status).map(\.choice)
+        return choices.isEmpty
+            ? "Things have changed, and this is no longer asked" : seen.objection(to: ConfirmedCost(choices))
+    }
+
+    private static let mostKept = 1000
+}
+
+extension Cluster {
+    /// A denied move is returned with its denials instead of being thrown.
+    func dryRun(_ move: MoveRequest) async throws(CommandFailure) -> MoveView {
+        var request = move
+        request.dryRun = true
+        do throws(CommandFailure) {
+            let answer = try await send(.move(request))
+            guard case .move(let view) = answer.body else { throw .otherVersion }
+            return view
+        } catch {
+            guard case .move(let view) = error.view, !view.denials.isEmpty else { throw error }
+            return view
+        }
+    }
+}

@@ -1,0 +1,43 @@
+import Client
+import Domain
+import OperatorAPI
+
+extension Verdict {
+    var ink: Ink {
+        switch self {
+        case .healthy: .good
+        case .degraded, .isolated, .unknown: .warning
+        case .unreachable, .failed: .bad
+        }
+    }
+
+    var text: StyledText { StyledText(rawValue, ink) }
+}
+
+extension RegionView {
+    /// The current verdict, and the pending one with its countdown.
+    package var judgement: StyledText {
+        guard let verdict else {
+            // Before the first verdict, a suspicion only means that reports have not arrived yet.
+            return StyledText(suspectedIn.map { "first verdict in \(TimeText.short($0))" } ?? "not judged yet", .faint)
+        }
+        guard let suspected else { return verdict.text }
+        let wait = suspectedIn.map { StyledText(" in \(TimeText.short($0))", .faint) } ?? ""
+        return verdict.text + StyledText(", maybe ", .faint) + suspected.text + wait
+    }
+
+    /// How many of the expected agents are reporting.
+    package var agentCount: StyledText {
+        let ink: Ink = agentsHeard >= agentsExpected ? .plain : agentsHeard == 0 ? .bad : .warning
+        let drained = agentsDrained.map { $0 > 0 ? ", \($0) drained" : "" } ?? ""
+        return StyledText("\(agentsHeard)/\(agentsExpected)", ink) + StyledText(drained, .warning)
+    }
+
+    /// The number of open and of fenced guardians.
+    package func guardians(isActive: Bool) -> StyledText {
+        let open = guardiansOpen == 0 ? [] : [StyledText("\(guardiansOpen) open", isActive ? .good : .bad)]
+        let fenced = guardiansFenced == 0 ? [] : [StyledText("\(guardiansFenced) fenced", isActive ? .warning : .faint)]
+        let all = open + fenced
+        return all.isEmpty ? StyledText("–", .faint) : all.joined(", ")
+    }
+}

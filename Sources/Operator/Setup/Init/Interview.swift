@@ -1,0 +1,59 @@
+import Client
+import Domain
+import Foundation
+
+/// Takes values from options, and prompts on the terminal for the rest.
+struct Interview {
+    struct Question {
+        /// The equivalent command-line option.
+        let option: String
+        let text: String
+        /// The default, for an empty answer or a missing option.
+        var defaultAnswer = ""
+    }
+
+    let environment: CommandEnvironment
+    /// Whether to prompt. Otherwise a missing option takes its default.
+    let isAsking: Bool
+
+    /// The parsed answer. `read` parses the text, which is empty if there is no answer, or throws an error that says
+    /// what to enter.
+    func answer<Value>(
+        _ question: Question,
+        given: String?,
+        as read: (String) throws(CommandFailure) -> Value
+    ) async throws(CommandFailure) -> Value {
+        guard given == nil, isAsking else {
+            do {
+                return try read(given ?? question.defaultAnswer)
+            } catch {
+                throw CommandFailure(error.outcome, "\(question.option): \(error.message)")
+            }
+        }
+        while true {
+            let defaultAnswer = question.defaultAnswer.isEmpty ? "" : " [\(question.defaultAnswer)]"
+            environment.terminal.write("\(question.text)\(defaultAnswer): ")
+            let answer = try await typedLine()
+            do {
+                return try read(answer.isEmpty ? question.defaultAnswer : answer)
+            } catch {
+                environment.print(StyledText("  \(error.message)", .warning))
+            }
+        }
+    }
+
+    private func typedLine() async throws(CommandFailure) -> String {
+        while true {
+            switch environment.terminal.typedLine() {
+            case .complete(let line): return line.trimmingCharacters(in: .whitespaces)
+            case .ended: throw Self.stopped
+            case .pending:
+                do { try await environment.wait(Self.inputPollInterval) } catch { throw Self.stopped }
+            }
+        }
+    }
+
+    private static let stopped = CommandFailure(.failed, "stopped: nothing was written")
+    /// Short enough to feel immediate.
+    private static let inputPollInterval = Duration.milliseconds(50)
+}
