@@ -143,17 +143,41 @@ let drivers: [Target] = [
         providers: [.apt(["libpq-dev"])]
     ),
     library("Drivers/PostgreSQL", ["CLibPQ", "DNS", "Domain"], small),
+    // The protocols for databases and backups, and what their implementations share.
     library(
-        "Drivers/CloudServices",
-        ["AWS", "AgentFile", "Cryptography", "Domain", "HTTP", "Host", "Ports", logging],
+        "Drivers/Driver",
+        ["AWS", "AgentFile", "AgentState", "ConfigurationFile", "Domain", "HTTP", "Host", "Ports"],
+        small
+    ),
+    // Self-hosted PostgreSQL: checks, steps, base backups and archived WAL.
+    library(
+        "Drivers/PostgresDriver",
+        [
+            "AWS", "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Cryptography", "Domain", "Driver", "HTTP",
+            "Host", "Ports", "PostgreSQL",
+        ],
         small
     ),
     library(
-        "Drivers/Databases",
+        "Drivers/RDSDriver",
         [
-            "AWS", "AgentFile", "AgentState", "CLinux", "CloudServices", "ConfigurationFile", "Cryptography", "Domain",
-            "HTTP", "Host", "Ports", "PostgreSQL",
+            "AWS", "AgentFile", "AgentState", "ConfigurationFile", "Domain", "Driver", "HTTP", "Host", "Ports",
+            "PostgreSQL", "PostgresDriver",
         ],
+        small
+    ),
+    // Chooses the driver for a database or a set of backups.
+    library("Drivers/DriverFactory", ["AgentFile", "Domain", "Driver", "HTTP", "PostgresDriver", "RDSDriver"], small),
+    // systemd units, Lambda, CloudFront, S3 content and CloudFormation.
+    library(
+        "Drivers/ServiceDriver",
+        ["AWS", "AgentFile", "Cryptography", "Domain", "Driver", "HTTP", "Host", "Ports"],
+        small
+    ),
+    // Parameters in files and in the AWS Parameter Store.
+    library(
+        "Drivers/ParameterDriver",
+        ["AWS", "AgentFile", "Domain", "Driver", "HTTP", "Host", "Ports", logging],
         small
     ),
 ]
@@ -165,24 +189,25 @@ let node: [Target] = [
     library(
         "Node/Fences",
         [
-            "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Databases", "Domain", "Host", "NFTables",
-            "Ports", "PostgreSQL", "StatusEndpoint", logging,
+            "AgentFile", "AgentState", "CLinux", "ConfigurationFile", "Domain", "Host", "NFTables", "Ports",
+            "PostgreSQL", "PostgresDriver", "StatusEndpoint", logging,
         ],
         small
     ),
     library(
         "Node/Hooks",
         [
-            "AWS", "AgentFile", "CloudServices", "ConfigurationFile", "Databases", "Domain", "HTTP", "Host", "Ports",
-            "PostgreSQL", logging,
+            "AgentFile", "ConfigurationFile", "Domain", "Driver", "DriverFactory", "HTTP", "Host", "ParameterDriver",
+            "Ports", "ServiceDriver", logging,
         ],
         small
     ),
     library(
         "Node/Checks",
         [
-            "AWS", "AgentFile", "AgentState", "CloudServices", "ConfigurationFile", "DNS", "Databases", "Domain",
-            "Fences", "HTTP", "Hooks", "Host", "Ports", "PostgreSQL", "StatusEndpoint", nio, nioPosix,
+            "AWS", "AgentFile", "AgentState", "ConfigurationFile", "DNS", "Domain", "Driver", "DriverFactory", "HTTP",
+            "Hooks", "Host", "ParameterDriver", "Ports", "PostgreSQL", "PostgresDriver", "ServiceDriver",
+            "StatusEndpoint", nio, nioPosix,
         ],
         small
     ),
@@ -224,9 +249,9 @@ let programs: [Target] = [
     program(
         "holdfast-agent",
         [
-            "Agent", "AgentFile", "AgentState", "CLinux", "Checks", "CloudServices", "ConfigurationFile", "Databases",
-            "Domain", "Fences", "Hooks", "Host", "LineTransport", "Ports", "PostgreSQL", "Program", "StatusEndpoint",
-            "TLS", arguments, logging,
+            "Agent", "AgentFile", "AgentState", "CLinux", "Checks", "ConfigurationFile", "Domain", "Driver",
+            "DriverFactory", "Fences", "Hooks", "Host", "LineTransport", "ParameterDriver", "Ports", "PostgreSQL",
+            "PostgresDriver", "Program", "ServiceDriver", "StatusEndpoint", "TLS", arguments, logging,
         ],
         small,
         linking: [.linkedLibrary("FoundationEssentials")]
@@ -337,23 +362,24 @@ let testing: [Target] = [
     suite(
         "PostgreSQLTests",
         [
-            "AgentFile", "AgentState", "Checks", "ConfigurationFile", "DNS", "Databases", "Domain", "Fences", "Hooks",
-            "Host", "Ports", "PostgreSQL", "TestSupport", logging, nio,
+            "AgentFile", "AgentState", "Checks", "ConfigurationFile", "DNS", "Domain", "Driver", "DriverFactory",
+            "Fences", "Hooks", "Host", "Ports", "PostgreSQL", "PostgresDriver", "RDSDriver", "TestSupport", logging,
+            nio,
         ]
     ),
     suite(
         "NodeTests",
         [
-            "AgentFile", "AgentState", "Checks", "CloudServices", "ConfigurationFile", "Databases", "Domain", "Fences",
-            "Hooks", "Host", "NFTables", "Ports", "PostgreSQL", "Runbook", "StatusEndpoint", "TestSupport", logging,
-            nio, nioPosix,
+            "AgentFile", "AgentState", "Checks", "ConfigurationFile", "Domain", "Driver", "Fences", "Hooks", "Host",
+            "NFTables", "Ports", "PostgreSQL", "PostgresDriver", "Runbook", "ServiceDriver", "StatusEndpoint",
+            "TestSupport", logging, nio, nioPosix,
         ],
         exclude: ["Memory/Released"]
     ),
     // The agent's program under a supervisor. It needs the programs themselves, which a build of the tests builds too.
     suite(
         "AgentProgramTests",
-        ["AgentState", "Databases", "Domain", "Host", "Ports", "TestSupport"],
+        ["AgentState", "Domain", "Host", "Ports", "RDSDriver", "TestSupport"],
         exclude: ["supervisor.py", "writer.py"]
     ),
     suite(

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @testable import AgentState
-@testable import Databases
+@testable import RDSDriver
 
 /// `postgres.rejoin` of a database on Amazon RDS: one in us-east-1 that was replaced by its replica in us-west-2.
 struct InstanceRejoinTests {

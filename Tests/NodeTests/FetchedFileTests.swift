@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Databases
+@testable import PostgresDriver
+
 
 struct FetchedFileTests {
     @Test(arguments: ["base/../x", "base/a\u{600}/../x", "base/../\u{301}x", "base/a/"])

@@ -4,8 +4,8 @@ import Testing
 
 @testable import Checks
 @testable import AgentFile
-@testable import Databases
 @testable import PostgreSQL
+@testable import PostgresDriver
 
 /// What the check `postgres.replication` finds out about archiving and synchronous commits.
 @Suite(aFewAtOnce) struct ArchiveSettingsTests {

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 @testable import AgentFile
-@testable import Databases
+@testable import PostgresDriver
 
 /// Backups of a real server are restored, asked, and gone again.
 @Suite(aFewAtOnce) struct BackupTestTests {

@@ -8,7 +8,7 @@ import Testing
 
 @testable import Checks
 @testable import AgentFile
-@testable import Databases
+@testable import PostgresDriver
 
 /// Backups in a store that speaks as S3 does, and verifies who asks.
 @Suite(aFewAtOnce) struct BucketBackupTests {

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Checks
 @testable import AgentFile
-@testable import Databases
+@testable import PostgresDriver
 
 /// What the checks of databases make of real servers.
 @Suite(aFewAtOnce) struct DatabaseCheckTests {
@@ -115,7 +115,7 @@ import Testing
         let server = try PostgresServer(following: source)
         let runner = runner(["copy": server.place()])
         func cause() async -> String? {
-            await runner.lookAtStreams()
+            await runner.diagnoseReplication()
             let seen = await run("postgres.replication", ["database": "copy"], on: runner)
             return seen.figure(.stopped) == 1 ? seen.summary : nil
         }

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Checks
 @testable import AgentFile
-@testable import Databases
+@testable import PostgresDriver
 
 /// A fenced primary takes no writes, not even after a crash or a restart.
 @Suite(aFewAtOnce) struct DatabaseFenceTests {

@@ -3,7 +3,9 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Databases
+@testable import Driver
+@testable import PostgresDriver
+
 
 /// A further standby after a failover.
 @Suite(aFewAtOnce) struct DatabaseFollowTests {

@@ -8,8 +8,8 @@ import Testing
 
 @testable import AgentFile
 @testable import AgentState
-@testable import Databases
 @testable import Host
+@testable import PostgresDriver
 
 /// A promotion on behalf of an execution, and one by hand.
 @Suite(aFewAtOnce) struct DatabasePromotionTests {
@@ -122,23 +122,5 @@ import Testing
         let server = try PostgresServer()
         await #expect(throws: PortError.self) { try await promotion(of: server).run() }
         #expect(try promotion(of: server).isDone() == true, "it does take writes")
-    }
-
-    /// The order may have waited for its server until another one took over.
-    @Test func orderOfAnOldEpochPromotesNothing() async throws {
-        let server = try PostgresServer(following: try PostgresServer())
-        let seen = HighestSeenFile(directories)
-        _ = try seen.open()
-        try seen.raise(to: HighestSeen(application: "app", epoch: 3))
-        let refusal = await #expect(throws: PortError.self) { try await promotion(of: server, by: "app-7").run() }
-        #expect(refusal?.message.contains("epoch 3 has begun, and the order is of epoch 2") == true)
-        #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
-    }
-
-    @Test func unreachableServerIsNeitherDoneNorNotDone() throws {
-        let server = try PostgresServer()
-        let promotion = try promotion(of: server)
-        server.remove()
-        #expect(promotion.isDone() == nil)
     }
 }

@@ -5,7 +5,9 @@ import PostgreSQL
 import TestSupport
 import Testing
 
-@testable import Databases
+@testable import Driver
+@testable import PostgresDriver
+
 
 /// What may happen to the data of an old primary while it is made a standby, and where they may lie.
 @Suite(aFewAtOnce) struct DatabaseRejoinHazardTests {

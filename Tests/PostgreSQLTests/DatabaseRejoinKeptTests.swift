@@ -5,7 +5,9 @@ import PostgreSQL
 import TestSupport
 import Testing
 
-@testable import Databases
+@testable import Driver
+@testable import PostgresDriver
+
 
 /// What only an old primary has is kept when it rejoins, so that people can read it.
 @Suite(aFewAtOnce) struct DatabaseRejoinKeptTests {

@@ -5,8 +5,9 @@ import PostgreSQL
 import TestSupport
 import Testing
 
-@testable import Databases
 @testable import Host
+@testable import Driver
+@testable import PostgresDriver
 
 /// A primary that lost its place becomes a standby of the server that has taken it, with real servers.
 @Suite(aFewAtOnce) struct DatabaseRejoinTests {

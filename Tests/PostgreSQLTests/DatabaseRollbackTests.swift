@@ -4,7 +4,9 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Databases
+@testable import Driver
+@testable import PostgresDriver
+
 
 /// A move is rolled back to its old primary, and servers that were promoted beside the active one become its standbys.
 @Suite(aFewAtOnce) struct DatabaseRollbackTests {

@@ -3,7 +3,8 @@ import Ports
 import TestSupport
 import Testing
 
-@testable import Databases
+@testable import PostgresDriver
+
 
 /// A fenced primary takes writes again, unless another server has taken its place.
 @Suite(aFewAtOnce) struct DatabaseUnfenceTests {

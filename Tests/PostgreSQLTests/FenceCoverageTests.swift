@@ -8,8 +8,8 @@ import Testing
 
 @testable import Fences
 @testable import AgentFile
-@testable import Databases
 @testable import PostgreSQL
+@testable import PostgresDriver
 
 /// A real server beside a real packet filter that none of its clients pass, as with containers on a bridge that the fence does not name.
 @Suite(aFewAtOnce) struct FenceCoverageTests {

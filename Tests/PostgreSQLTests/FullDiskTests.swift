@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 @testable import AgentState
-@testable import Databases
+@testable import PostgresDriver
 
 /// What steps do to a server whose disk has no room.
 @Suite(aFewAtOnce) struct FullDiskTests {

@@ -9,7 +9,8 @@ import Testing
 @testable import Checks
 @testable import AgentFile
 @testable import AgentState
-@testable import Databases
+@testable import RDSDriver
+@testable import PostgresDriver
 
 /// Automated backups of Amazon RDS. A real server plays the instances, original and restored.
 @Suite(aFewAtOnce) struct InstanceBackupTests {
@@ -61,15 +62,13 @@ import Testing
 
     private func test(_ queries: String..., in region: String = "us-east-1") throws -> RDSBackupTest {
         let directories = AgentDirectories(state: scratch.path, runtime: scratch.path)
-        return try #require(
-            RDSBackupTest(
-                of: definition(in: region),
+        return RDSBackupTest(
+of: try #require(definition(in: region).rds),
                 named: "main",
                 queries: queries,
                 noting: directories,
                 print: printed.add
             )
-        )
     }
 
     private func isThere(_ name: String) throws -> Bool {

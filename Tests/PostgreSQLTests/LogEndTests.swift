@@ -3,7 +3,8 @@ import Foundation
 import TestSupport
 import Testing
 
-@testable import Databases
+@testable import PostgresDriver
+
 
 /// Where a server's log ends, however the server did: its spare has to get all of it.
 @Suite(aFewAtOnce) struct LogEndTests {

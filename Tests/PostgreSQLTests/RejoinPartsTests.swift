@@ -2,7 +2,8 @@ import Domain
 import PostgreSQL
 import Testing
 
-@testable import Databases
+@testable import PostgresDriver
+
 
 /// What programs of PostgreSQL print, and what is told to them.
 struct RejoinPartsTests {

@@ -7,8 +7,9 @@ import Testing
 
 @testable import AgentFile
 @testable import AgentState
-@testable import Databases
 @testable import Host
+@testable import Driver
+@testable import PostgresDriver
 
 /// The host of a server, with what its agent knows and remembers of it, and what is printed there.
 struct ServerHost {

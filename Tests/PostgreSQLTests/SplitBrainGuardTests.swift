@@ -3,8 +3,8 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Databases
 @testable import PostgreSQL
+@testable import PostgresDriver
 
 /// A real primary whose clients bypass its closed fence.
 @Suite(aFewAtOnce) final class SplitBrainGuardTests: Sendable {

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @testable import AgentFile
-@testable import Databases
+@testable import PostgresDriver
 
 /// Standbys that do not apply what they have received, and are promoted all the same.
 @Suite(aFewAtOnce) struct StandbyPreparationTests {

@@ -1,7 +1,7 @@
+import Driver
 import AWS
 import AgentFile
 import AgentState
-import CloudServices
 import Domain
 import FoundationEssentials
 import HTTP
@@ -13,9 +13,9 @@ import PostgreSQL
 /// there, and deletes it. It prints its results as hooks do.
 ///
 /// It can be killed at any moment. The next test deletes the instance that is left.
-package struct RDSBackupTest: Sendable {
+struct RDSBackupTest: Sendable {
     private let name: BackupName
-    private let backups: RDSBackups
+    private let backups: RDSBackupClient
     /// Of the instance that the test makes.
     private let client: RDSClient
     private let queries: [String]
@@ -24,22 +24,21 @@ package struct RDSBackupTest: Sendable {
     private let print: @Sendable (String) -> Void
 
     /// - Parameters:
-    ///   - definition: the backups; `nil` is returned where they are not of RDS.
+    ///   - rds: the backups.
     ///   - name: their name in agent.yaml.
     ///   - queries: none may answer NULL, false, 0 or nothing.
     ///   - directories: where the agent keeps its state.
     ///   - print: prints a line.
-    package init?(
-        of definition: BackupDefinition,
+    init(
+        of rds: BackupDefinition.RDS,
         named name: BackupName,
         queries: [String],
         noting directories: AgentDirectories,
         print: @escaping @Sendable (String) -> Void
     ) {
-        guard let rds = definition.rds else { return nil }
         self.name = name
         let web = WebClient()
-        backups = RDSBackups(rds, over: web)
+        backups = RDSBackupClient(rds, over: web)
         client = RDSClient(Self.testName(of: rds.own.name), at: rds.shared, over: web)
         self.queries = queries
         self.directories = directories
@@ -47,7 +46,7 @@ package struct RDSBackupTest: Sendable {
     }
 
     /// - Throws: ``PortError/Code/rejected``, with the reason why the backups are unusable or could not be tested.
-    package func run() async throws(PortError) {
+    func run() async throws(PortError) {
         let login = try login()
         guard let lock = try FileLock.take("\(directories.state)/\(client.instance.name).lock", .exclusive) else {
             throw PortError(.unavailable, "another process is already testing a backup of \(name)")

@@ -1,5 +1,8 @@
+import PostgresDriver
+import Driver
 import AWS
 import AgentFile
+import AgentState
 import ConfigurationFile
 import Domain
 import Glibc
@@ -8,13 +11,43 @@ import Host
 import Ports
 import PostgreSQL
 
-/// Asks for the automated backups of an instance. They are no files, so that ``BackupStore`` does not fit them.
-struct RDSBackups: Sendable {
+/// The automated backups of an Amazon RDS instance.
+package struct RDSBackups: BackupDriver {
+    private let rds: BackupDefinition.RDS
+    private let name: BackupName
+    private let web: WebClient
+
+    package init(_ rds: BackupDefinition.RDS, named name: BackupName, over web: WebClient) {
+        self.rds = rds
+        self.name = name
+        self.web = web
+    }
+
+    package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
+        await RDSBackupClient(rds, over: web, within: limit).judge(by: limits, on: SystemTime())
+    }
+
+    package var restoreDefect: String? {
+        do throws(PortError) { _ = try rds.own.login(of: name) } catch { return error.message }
+        return nil
+    }
+
+    package func testRestore(
+        queries: [String],
+        noting directories: AgentDirectories,
+        print: @escaping @Sendable (String) -> Void
+    ) async throws(PortError) {
+        try await RDSBackupTest(of: rds, named: name, queries: queries, noting: directories, print: print).run()
+    }
+}
+
+/// Lists the automated backups of an instance. They are not files, so `BackupStore` does not fit them.
+struct RDSBackupClient: Sendable {
     let definition: RDSBackupDefinition
     private let client: RDSClient
 
     init(
-        _ definition: SideBySide<RDSBackupDefinition, AWSServiceDefinition>,
+        _ definition: BackupDefinition.RDS,
         over web: WebClient,
         within limit: Duration = .seconds(60)
     ) {
@@ -83,7 +116,7 @@ extension RDSBackupDefinition {
     /// - Parameter backup: their name in agent.yaml.
     /// - Returns: how a test logs in to what it restores; `nil` where it asks nothing.
     /// - Throws: ``PortError/Code/rejected`` for a file that cannot be used.
-    package func login(of backup: BackupName) throws(PortError) -> ConnectionString? {
+    func login(of backup: BackupName) throws(PortError) -> ConnectionString? {
         guard let file = dsnFile else { return nil }
         let key = "backups.\(backup).rds.dsn_file"
         guard let text = TextFile.value(file.path) else {

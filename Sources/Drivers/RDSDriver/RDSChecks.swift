@@ -1,15 +1,25 @@
+import Driver
 import AWS
 import AgentFile
-import CloudServices
-import Databases
 import Domain
+import HTTP
 import Host
 import Synchronization
 
-// The checks `postgres` and `postgres.replication` of an instance of Amazon RDS, by what AWS says of it.
-extension LocalCheckRunner {
-    /// By what RDS says of it. What RDS does not tell is no sign of a failure.
-    func lookAtInstance(_ client: RDSClient, _ check: AssignedCheck) async -> Observation {
+/// The checks `postgres` and `postgres.replication` of an Amazon RDS instance, based on what the AWS API reports.
+struct RDSChecks: Sendable {
+    private let rds: DatabaseDefinition.RDS
+    private let web: WebClient
+    private let zones = KnownZones()
+
+    init(_ rds: DatabaseDefinition.RDS, over web: WebClient) {
+        self.rds = rds
+        self.web = web
+    }
+
+    /// Judges by the instance's status. No answer from RDS is not a sign of failure.
+    func observeInstance(for check: AssignedCheck) async -> Observation {
+        let client = RDSClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout)
         let start = ContinuousClock.now
         do throws(AWSFailure) {
             let state = try await client.state()
@@ -24,7 +34,7 @@ extension LocalCheckRunner {
     }
 
     /// By the replica's lag, which CloudWatch measures every minute.
-    func lookAtReplica(_ rds: DatabaseDefinition.RDS, _ check: AssignedCheck) async -> Observation {
+    func observeReplica(for check: AssignedCheck) async -> Observation {
         let (start, now) = (ContinuousClock.now, SystemTime().wall)
         do throws(AWSFailure) {
             let state = try await RDSClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout / 2)
@@ -68,9 +78,7 @@ extension LocalCheckRunner {
     /// With a warning where `multi_az` asks for a standby in another zone that the instance does not have: RDS may have been too busy for
     /// that at its promotion.
     func addingZones(to seen: Observation, _ check: AssignedCheck) async -> Observation {
-        guard seen.outcome == .passed, let rds = databases.instance(check), rds.own.isMultiAZ == true else {
-            return seen
-        }
+        guard seen.outcome == .passed, rds.own.isMultiAZ == true else { return seen }
         let client = RDSClient(rds.own.instance, at: rds.shared, over: web, within: (check.timeout - seen.took) / 2)
         let place = "--db-instance-identifier \(rds.own.instance) --region \(rds.shared.regionCode)"
         guard await zones.isInOne(place, asking: client) else { return seen }
@@ -83,7 +91,7 @@ extension LocalCheckRunner {
 }
 
 /// Which instances take writes in one zone only, as RDS has told in the last minutes.
-final class KnownZones: Sendable {
+private final class KnownZones: Sendable {
     private let known = Mutex<[String: (isInOne: Bool, until: Instant)]>([:])
 
     fileprivate func isInOne(_ instance: String, asking client: RDSClient) async -> Bool {

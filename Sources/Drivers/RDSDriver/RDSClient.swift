@@ -1,18 +1,18 @@
+import Driver
 import AWS
 import AgentFile
-import CloudServices
 import HTTP
 
-extension DatabaseDefinition {
+extension DatabaseDefinition.RDS {
     /// Asks about the instance that takes the place of this one after a move; `nil` where agent.yaml names none.
-    package var sourceClient: RDSClient? {
-        guard let rds, let source = rds.own.source else { return nil }
-        return RDSClient(source.instance, at: rds.shared.leading(to: source), over: WebClient())
+    var sourceClient: RDSClient? {
+        guard let source = own.source else { return nil }
+        return RDSClient(source.instance, at: shared.leading(to: source), over: WebClient())
     }
 }
 
 /// Asks Amazon RDS about one instance.
-package struct RDSClient: Sendable {
+struct RDSClient: Sendable {
     let instance: RDSInstance
     private let client: AWSClient
     private let limit: Duration
@@ -22,7 +22,7 @@ package struct RDSClient: Sendable {
     ///   - service: how to reach RDS.
     ///   - web: the client for its requests.
     ///   - limit: how long a question may take; a step has time.
-    package init(
+    init(
         _ name: String,
         at service: AWSServiceDefinition,
         over web: WebClient,
@@ -33,7 +33,7 @@ package struct RDSClient: Sendable {
         client = service.makeClient(of: "rds", over: web)
     }
 
-    package func state() async throws(AWSFailure) -> RDSInstance.State {
+    func state() async throws(AWSFailure) -> RDSInstance.State {
         try instance.state(in: try await ask(instance.reading))
     }
 

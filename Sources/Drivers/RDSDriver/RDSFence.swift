@@ -1,3 +1,5 @@
+import PostgresDriver
+import Driver
 import AgentFile
 import AgentState
 import Domain
@@ -7,25 +9,24 @@ import PostgreSQL
 
 /// `postgres.fence` of an instance of Amazon RDS, which no agent can stop. The fence in its tables has ended its writes before the epoch
 /// moved (rule S1). This makes sure of that, and tells where its log ends, so that the replica can wait for all of it.
-package struct RDSFence: Sendable {
+struct RDSFence: DatabaseWork, Sendable {
     private let place: String
     private let print: @Sendable (String) -> Void
 
     /// - Parameters:
-    ///   - database: the database; `nil` is returned where it is not an instance of RDS.
+    ///   - database: the database.
     ///   - name: its name in agent.yaml.
     ///   - origin: on whose behalf; `nil` where a person runs it by hand.
     ///   - environment: the variables of the agent.
     ///   - print: prints a line.
     /// - Throws: ``PortError/Code/rejected`` for a runbook that moves nothing: its region holds the lease, and would permit writes again.
-    package init?(
+    init(
         of database: DatabaseDefinition,
         named name: DatabaseName,
         for origin: HookOrigin?,
         environment: [String: String],
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
-        guard database.rds != nil else { return nil }
         guard origin?.isInPlace != true else {
             throw PortError(
                 .rejected,
@@ -38,7 +39,7 @@ package struct RDSFence: Sendable {
     }
 
     /// - Throws: why it may still take writes.
-    package func run() async throws(PortError) {
+    func run() async throws(PortError) {
         var pace = Pace()
         while true {
             switch await Self.look(at: place) {
@@ -59,10 +60,10 @@ package struct RDSFence: Sendable {
     }
 
     /// It changes nothing, so another try is as good as a look.
-    package func isDone() -> Bool? { false }
+    func isDone() -> Bool? { false }
 
     /// Why it would fail in a move; `nil` also where that is unknown.
-    package static func defect(at place: String) async -> String? {
+    static func defect(at place: String) async -> String? {
         guard case .failure(let failure) = await look(at: place), failure.missesFence else { return nil }
         return reason(of: failure)
     }

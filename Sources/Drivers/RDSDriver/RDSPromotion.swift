@@ -1,7 +1,8 @@
+import PostgresDriver
+import Driver
 import AWS
 import AgentFile
 import AgentState
-import CloudServices
 import Domain
 import HTTP
 import Host
@@ -9,7 +10,7 @@ import Ports
 import PostgreSQL
 
 /// Promotes a read replica of Amazon RDS, and waits until it takes writes.
-package struct RDSPromotion {
+struct RDSPromotion: DatabaseWork {
     private let definition: RDSDefinition
     private let client: RDSClient
     private let order: PromotionRequest
@@ -20,7 +21,8 @@ package struct RDSPromotion {
     private let print: @Sendable (String) -> Void
 
     /// - Parameters:
-    ///   - database: the database; `nil` is returned where it is not an instance of RDS.
+    ///   - database: the database.
+    ///   - rds: its instance.
     ///   - name: its name in agent.yaml.
     ///   - end: the end of its source's log, which it must have first.
     ///   - origin: on whose behalf; `nil` where a person runs it by hand.
@@ -28,8 +30,9 @@ package struct RDSPromotion {
     ///   - environment: the variables of the agent.
     ///   - print: prints a line.
     /// - Throws: ``PortError/Code/rejected`` for what RDS cannot do.
-    package init?(
+    init(
         of database: DatabaseDefinition,
+        on rds: DatabaseDefinition.RDS,
         named name: DatabaseName,
         after end: LogPosition?,
         for origin: HookOrigin?,
@@ -37,7 +40,6 @@ package struct RDSPromotion {
         environment: [String: String],
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
-        guard let rds = database.rds else { return nil }
         guard end == nil || database.hasPlace else {
             throw PortError(
                 .rejected,
@@ -54,7 +56,7 @@ package struct RDSPromotion {
     }
 
     /// - Throws: ``PortError/Code/rejected``, with the reason why the instance does not take writes.
-    package func run() async throws(PortError) {
+    func run() async throws(PortError) {
         let present = try await look()
         guard present.source != nil || order.acceptsPrimary else {
             let cause = "\(name) is not a replica. If this move has promoted it, by another agent, skip the step"
@@ -71,7 +73,7 @@ package struct RDSPromotion {
     }
 
     /// Whether it is done; `nil` where that is unknown.
-    package func isDone() async -> Bool? {
+    func isDone() async -> Bool? {
         do throws(AWSFailure) {
             let state = try await client.state()
             let isPromoted = state.source == nil && state.isAvailable && order.acceptsPrimary
@@ -203,5 +205,5 @@ package struct RDSPromotion {
 
 extension RDSInstance.State {
     /// One phrase for people.
-    package var summary: String { "\(source.map { "replica of \($0)" } ?? "instance of its own"), \(status)" }
+    var summary: String { "\(source.map { "replica of \($0)" } ?? "instance of its own"), \(status)" }
 }

@@ -1,7 +1,7 @@
+import Driver
 import AWS
 import AgentFile
 import AgentState
-import CloudServices
 import Domain
 import HTTP
 import Host
@@ -11,7 +11,7 @@ import Ports
 /// another name, and stopped.
 ///
 /// It can be interrupted at any moment and run again: each time it looks at what there is, and does what comes next.
-package struct RDSRejoin {
+struct RDSRejoin: DatabaseWork {
     private let client: RDSClient
     private let source: RDSClient
     private let origin: HookOrigin?
@@ -19,21 +19,20 @@ package struct RDSRejoin {
     private let print: @Sendable (String) -> Void
 
     /// - Parameters:
-    ///   - database: the database; `nil` is returned where it is not an instance of RDS.
+    ///   - rds: the instance.
     ///   - name: its name in agent.yaml.
     ///   - origin: on whose behalf; `nil` where a person runs it by hand.
     ///   - directories: where the agent keeps its state.
     ///   - print: prints a line.
     /// - Throws: ``PortError/Code/rejected`` when agent.yaml does not name the other instance.
-    package init?(
-        of database: DatabaseDefinition,
+    init(
+        of rds: DatabaseDefinition.RDS,
         named name: DatabaseName,
         for origin: HookOrigin?,
         knowing directories: AgentDirectories,
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
-        guard let rds = database.rds else { return nil }
-        guard let source = database.sourceClient else {
+        guard let source = rds.sourceClient else {
             let remedy = "write there which instance takes its place after a move"
             throw PortError(.rejected, "databases.\(name).rds.source is missing: \(remedy)")
         }
@@ -45,7 +44,7 @@ package struct RDSRejoin {
     }
 
     /// - Throws: ``PortError/Code/rejected``, with the reason why it gets no replica in its place.
-    package func run() async throws(PortError) {
+    func run() async throws(PortError) {
         // An instance that must not be replaced need not wait for the other one.
         do throws(AWSFailure) { try requireInactive() } catch { throw PortError(error, about: name) }
         var (wait, wasThere) = (RDSWait(print: print), false)
@@ -61,7 +60,7 @@ package struct RDSRejoin {
     }
 
     /// Whether it is done; `nil` where that is unknown.
-    package func isDone() async -> Bool? {
+    func isDone() async -> Bool? {
         do throws(AWSFailure) {
             let sight = try await look()
             if let own = sight.own, sight.isFollowing, own.isAvailable, sight.lacking == nil {

@@ -7,13 +7,15 @@ package struct BackupDefinition: Sendable, Codable {
     package var directory: ConfiguredPath?
     package var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
     /// The automated backups of an instance of Amazon RDS. They are no entries, and need none of the settings below.
-    package var rds: SideBySide<RDSBackupDefinition, AWSServiceDefinition>?
+    package var rds: RDS?
     /// Which entries count, with `*` and `?` (glob(7)); `nil` for all.
     package var names: String?
     /// The directory to which the backed up server archives its log; `nil` where it does not. For a bucket, `s3` says it.
     package var log: ConfiguredPath?
     /// How to test a restore; `nil` where that is not configured.
     package var restore: RestoreDefinition?
+
+    package typealias RDS = SideBySide<RDSBackupDefinition, AWSServiceDefinition>
 }
 
 extension BackupDefinition {

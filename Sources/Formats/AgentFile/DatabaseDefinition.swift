@@ -24,6 +24,9 @@ package struct DatabaseDefinition: Sendable, Codable {
 
     package var engine: DatabaseEngine { .postgres }
 
+    /// Whether a cloud service runs its server, so that no agent is on the same host.
+    package var isManaged: Bool { rds != nil }
+
     package var place: Place { Place(file: dsnFile, variable: dsnVariable) }
 
     /// Whether agents can log in to it.

@@ -1,5 +1,5 @@
+import Driver
 import AWS
-import CloudServices
 import DNS
 import Domain
 import Host

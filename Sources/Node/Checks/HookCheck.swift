@@ -1,3 +1,4 @@
+import Driver
 import Hooks
 import Domain
 import Host

@@ -1,7 +1,8 @@
+import DriverFactory
+import Driver
 import Hooks
 import StatusEndpoint
 import AgentFile
-import Databases
 import Domain
 import HTTP
 import Ports
@@ -12,12 +13,11 @@ package struct LocalCheckRunner: CheckRunner {
     private let probe: any WebProbe
     private let dialer: Dialer
     private let hooks: [HookName: HookDefinition]
-    let databases: ReplicationSampler
-    let backups: BackupInspector
+    private let databases: [DatabaseName: any DatabaseDriver]
+    let backups: [BackupName: any BackupDriver]
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     let serials = KnownSerials()
-    let zones = KnownZones()
     private(set) var status: StatusServer?
 
     /// - Parameters:
@@ -37,9 +37,12 @@ package struct LocalCheckRunner: CheckRunner {
         environment: [String: String] = [:],
         dialer: Dialer = Dialer()
     ) {
-        self.databases = ReplicationSampler(databases, environment: environment)
-        web = WebClient(dialer: dialer)
-        self.backups = BackupInspector(backups, over: web)
+        let web = WebClient(dialer: dialer)
+        self.web = web
+        self.databases = databases.reduce(into: [:]) {
+            $0[$1.key] = $1.value.makeDriver(named: $1.key, environment: environment, over: web)
+        }
+        self.backups = backups.reduce(into: [:]) { $0[$1.key] = $1.value.makeDriver(named: $1.key, over: web) }
         self.services = services
         self.parameters = parameters
         self.hooks = hooks
@@ -60,8 +63,8 @@ package struct LocalCheckRunner: CheckRunner {
         case .tcp: await connect(check)
         case .dns: await askNameServer(check)
         case .hook: await runHook(check)
-        case .postgres: await lookAtServer(check)
-        case .postgresReplication: await addingZones(to: await lookAtReplication(check), check)
+        case .postgres: await observeDatabase(of: check) { await $0.observeServer(for: check) }
+        case .postgresReplication: await observeDatabase(of: check) { await $0.observeReplication(for: check) }
         case .backup: await lookAtBackups(check)
         case .cloudWatchAlarm: await lookAtAlarm(check)
         case .cloudWatchMetric: await lookAtMetric(check)
@@ -74,6 +77,27 @@ package struct LocalCheckRunner: CheckRunner {
         case .steering: await publishActivity(check)
         case nil: .notRun("this agent does not know the check \(check.uses): update the agent")
         }
+    }
+
+    /// Whether a database accepts writes now, as shown by a test write.
+    package func describe(_ name: DatabaseName, of application: ApplicationID?) async -> DatabaseDescription {
+        await databases[name]?.describe(for: application) ?? DatabaseDescription(name: name, application: application)
+    }
+
+    /// Call this every few seconds: the replication check reports what it has found.
+    package func diagnoseReplication() async {
+        for driver in databases.values { await driver.diagnoseReplication() }
+    }
+
+    private func observeDatabase(
+        of check: AssignedCheck,
+        _ observe: (any DatabaseDriver) async -> Observation
+    ) async -> Observation {
+        guard let name = check.with["database"]?.scalarText else { return .notRun("the check names no database") }
+        guard let driver = databases[DatabaseName(name)] else {
+            return .notRun("agent.yaml on this host defines no database \(name)")
+        }
+        return await observe(driver)
     }
 
     func definition(of hook: HookName) -> HookDefinition? { hooks[hook] }
@@ -121,9 +145,4 @@ package struct LocalCheckRunner: CheckRunner {
             )
         }
     }
-}
-
-extension Observation {
-    /// A check that could not even start.
-    static func notRun(_ reason: String) -> Observation { Observation(outcome: .notRun, summary: reason, took: .zero) }
 }

@@ -1,3 +1,4 @@
+import Driver
 import DNS
 import Domain
 import Host

@@ -1,7 +1,8 @@
+import ParameterDriver
+import ServiceDriver
+import Driver
 import AWS
 import AgentFile
-import CloudServices
-import Databases
 import Domain
 import Host
 import Ports
@@ -91,11 +92,9 @@ extension LocalCheckRunner {
         guard let name = check.with["backup"]?.scalarText else { return .notRun("the check names no backups") }
         let start = ContinuousClock.now
         // An answer that comes late does not count.
-        let seen = await backups.judge(
-            BackupName(name),
-            by: BackupLimits(check.with),
-            within: check.timeout * 9 / 10
-        )
+        let seen =
+            await backups[BackupName(name)]?.judge(by: BackupLimits(check.with), within: check.timeout * 9 / 10)
+            ?? .failure(BackupFault(message: "agent.yaml on this host defines no backups \(name)", isOurs: true))
         let took = ContinuousClock.now - start
         switch seen {
         case .failure(let trouble):

@@ -1,3 +1,4 @@
+import PostgresDriver
 import ConfigurationFile
 import Domain
 import Glibc

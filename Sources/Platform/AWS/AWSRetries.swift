@@ -1,5 +1,3 @@
-import AWS
-import AgentFile
 import Domain
 import HTTP
 import Host
@@ -30,7 +28,7 @@ extension AWSClient {
 /// asks again until the step's time is over.
 ///
 /// - Parameters:
-///   - print: is told of each failure that is waited out.
+///   - print: receives each failure that is waited out.
 ///   - ask: a question that changes nothing.
 /// - Returns: its answer.
 /// - Throws: a failure that does not pass.
@@ -53,13 +51,3 @@ extension PortError {
     }
 }
 
-extension AWSServiceDefinition {
-    /// - Parameters:
-    ///   - service: as AWS names it in signatures, such as `s3`.
-    ///   - web: the client for its requests.
-    /// - Returns: a client of it.
-    package func makeClient(of service: String, over web: WebClient) -> AWSClient {
-        let credentials = credentialsFile.map { AWSCredentialSource.file($0.path, profile: profile ?? "default") }
-        return AWSClient(service, in: regionCode, credentials ?? .environment, trustFile: trust?.path, over: web)
-    }
-}

@@ -1,3 +1,5 @@
+import PostgresDriver
+import ParameterDriver
 import Fences
 import Checks
 import Hooks

@@ -1,5 +1,7 @@
+import ServiceDriver
+import DriverFactory
+import Driver
 import Fences
-import CloudServices
 import ConfigurationFile
 import Domain
 import FoundationEssentials
@@ -128,7 +130,8 @@ struct AgentCheck {
         await report.add { () async throws(PortError) in
             var findings: [SetupFinding] = []
             for (name, database) in try file.databaseDefinitions.sorted(by: { $0.key < $1.key }) {
-                findings += await database.findings(of: name, in: environment, beside: file.fencing.fences ?? [:])
+                let driver = database.makeDriver(named: name, environment: environment)
+                findings += await driver.findings(hostHasFence: file.fencing.fences?.isEmpty == false)
             }
             return findings
         }

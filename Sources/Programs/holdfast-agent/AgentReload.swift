@@ -190,7 +190,7 @@ actor AgentReload {
     func keepStreamsKnown() async throws {
         while true {
             try await Task.sleep(for: .seconds(5))
-            await equipment.checks.lookAtStreams()
+            await equipment.checks.diagnoseReplication()
         }
     }
 

@@ -1,6 +1,7 @@
+import DriverFactory
+import Driver
 import ArgumentParser
 import ConfigurationFile
-import Databases
 import Domain
 import FoundationEssentials
 import Glibc
@@ -42,17 +43,8 @@ struct BackupTestCommand: AsyncParsableCommand {
             throw PortError(.rejected, "\(config) defines no backups \(backup)")
         }
         let queries = query + orderedQueries
-        if let test = RDSBackupTest(
-            of: definition,
-            named: backup,
-            queries: queries,
-            noting: directories,
-            print: StepOutput.say
-        ) {
-            return try await unlessStopped(test.run)
-        }
-        let test = BackupTest(of: definition, named: backup, queries: queries, print: StepOutput.say)
-        try await unlessStopped(test.run)
+        let driver = definition.makeDriver(named: backup)
+        try await unlessStopped { try await driver.testRestore(queries: queries, noting: directories, print: StepOutput.say) }
     }
 
     /// The queries of the step, where it runs for one.

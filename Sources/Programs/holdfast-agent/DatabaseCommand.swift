@@ -1,8 +1,9 @@
+import DriverFactory
+import Driver
 import AgentFile
 import AgentState
 import ArgumentParser
 import ConfigurationFile
-import Databases
 import Domain
 import FoundationEssentials
 import Glibc
@@ -25,40 +26,20 @@ struct PromoteCommand: AsyncParsableCommand {
         abstract: "Promotes a standby, and tests it with a write."
     )
 
-    @OptionGroup var work: DatabaseWork
+    @OptionGroup var options: DatabaseOptions
 
     @Option(help: "First wait until it has its source's log up to this position, such as 16/B374D848.")
     var atLeast: String?
 
     func run() async throws {
-        try await work.run { definition, origin, directories, environment in
-            // A step of a runbook passes it like this.
+        try await options.run { environment in
+            // A runbook step passes the position in the environment.
             let place = atLeast ?? environment["HOLDFAST_AT_LEAST"]
             let end = place.flatMap { LogPosition($0) }
             if let place, end == nil {
                 throw PortError(.rejected, "\(place) is not a log position, such as 16/B374D848")
             }
-            if let promotion = try RDSPromotion(
-                of: definition,
-                named: work.database,
-                after: end,
-                for: origin,
-                noting: directories,
-                environment: environment,
-                print: StepOutput.say
-            ) {
-                return (promotion.isDone, promotion.run)
-            }
-            let promotion = try DatabasePromotion(
-                of: definition,
-                named: work.database,
-                after: end,
-                for: origin,
-                noting: directories,
-                environment: environment,
-                print: StepOutput.say
-            )
-            return (promotion.isDone, promotion.run)
+            return .promote(after: end)
         }
     }
 }
@@ -70,28 +51,14 @@ struct FenceCommand: AsyncParsableCommand {
             "Stops all writes to a server at once. It stays read-only, also after a restart, until it is unfenced."
     )
 
-    @OptionGroup var work: DatabaseWork
+    @OptionGroup var options: DatabaseOptions
 
     @Flag(help: "Leave the server stopped.")
     var stop = false
 
     func run() async throws {
-        try await work.run { definition, origin, directories, environment in
-            if let fence = try RDSFence(
-                of: definition,
-                named: work.database,
-                for: origin,
-                environment: environment,
-                print: StepOutput.say
-            ) {
-                return (fence.isDone, fence.run)
-            }
-            let order = try work.order(definition, origin, directories, environment)
-            // A step of a runbook passes it like this.
-            let stops = stop || environment["HOLDFAST_STOP"] == "true"
-            let fence = DatabaseFence(order, stops: stops)
-            return (fence.isDone, fence.run)
-        }
+        // A runbook step passes the flag in the environment.
+        try await options.run { environment in .fence(stops: stop || environment["HOLDFAST_STOP"] == "true") }
     }
 }
 
@@ -101,16 +68,13 @@ struct UnfenceCommand: AsyncParsableCommand {
         abstract: "Lets a fenced server take writes again, under the write lease of its application."
     )
 
-    @OptionGroup var work: DatabaseWork
+    @OptionGroup var options: DatabaseOptions
 
     @Flag(help: "Skip the check that no other server accepts writes. Use this only if you are certain.")
     var alone = false
 
     func run() async throws {
-        try await work.runOnServer { order, _ in
-            let unfence = DatabaseUnfence(order, isAlone: alone)
-            return (unfence.isDone, unfence.run)
-        }
+        try await options.run { _ in .unfence(isAlone: alone) }
     }
 }
 
@@ -124,32 +88,23 @@ struct RejoinCommand: AsyncParsableCommand {
             """
     )
 
-    @OptionGroup var work: DatabaseWork
+    @OptionGroup var options: DatabaseOptions
 
     @Option(help: "Go on, and keep aside what exists only here: the number of transactions that a refusal names.")
     var keep: String?
 
     func run() async throws {
-        try await work.run { definition, origin, directories, environment in
-            if let rejoin = try RDSRejoin(
-                of: definition,
-                named: work.database,
-                for: origin,
-                knowing: directories,
-                print: StepOutput.say
-            ) {
-                return (rejoin.isDone, rejoin.run)
-            }
-            let order = try work.order(definition, origin, directories, environment)
-            let rejoin = try DatabaseRejoin(order, keeping: keep)
-            return (rejoin.isDone, { if let refusal = try await rejoin.run() { try end(with: refusal) } })
+        do {
+            try await options.run { _ in .rejoin(keeping: keep) }
+        } catch let refusal as RejoinRefusal {
+            try end(with: refusal)
         }
     }
 
     private func end(with refusal: RejoinRefusal) throws -> Never {
         StepOutput.say("refused: \(refusal.reason)")
         StepOutput.say("nothing was replaced; to go on, and keep what exists only here where it can be read:")
-        let words = ["holdfast-agent", "database", "rejoin", work.database.rawValue, "--config", work.config]
+        let words = ["holdfast-agent", "database", "rejoin", options.database.rawValue, "--config", options.config]
         StepOutput.say((words + ["--keep", refusal.answer]).map(ShellText.word).joined(separator: " "))
         throw ExitCode(3)
     }
@@ -161,18 +116,15 @@ struct FollowCommand: AsyncParsableCommand {
         abstract: "Lets a standby follow the server that takes writes now, without copying anything."
     )
 
-    @OptionGroup var work: DatabaseWork
+    @OptionGroup var options: DatabaseOptions
 
     func run() async throws {
-        try await work.runOnServer { order, _ in
-            let follow = try DatabaseFollow(order)
-            return (follow.isDone, follow.run)
-        }
+        try await options.run { _ in .follow }
     }
 }
 
-/// The options that all of them have.
-struct DatabaseWork: ParsableArguments {
+/// The options that all database commands share.
+struct DatabaseOptions: ParsableArguments {
     @Argument(help: "The name of the database in the configuration file.")
     var database: DatabaseName
 
@@ -181,45 +133,15 @@ struct DatabaseWork: ParsableArguments {
 
     @OptionGroup var question: InspectOption
 
-    typealias Deed = (isDone: () async -> Bool?, run: () async throws -> Void)
-
-    func run(
-        _ prepare: (DatabaseDefinition, HookOrigin?, AgentDirectories, [String: String]) throws -> Deed
-    ) async throws {
-        // It goes on even when its output is no longer read.
+    /// Runs or inspects the operation, which may take options from the environment.
+    func run(_ operation: ([String: String]) throws -> DatabaseOperation) async throws {
+        // It continues even when its output is no longer read.
         signal(SIGPIPE, SIG_IGN)
-        guard question.inspect else { return try await deed(prepare).run() }
-        try await question.end { try await deed(prepare).isDone() }
+        guard question.inspect else { return try await prepare(operation).run() }
+        try await question.end { try await prepare(operation).isDone() }
     }
 
-    /// The same, with the settings of the server from agent.yaml.
-    func runOnServer(_ prepare: (ServerOperation, [String: String]) throws -> Deed) async throws {
-        try await run { definition, origin, directories, environment in
-            try prepare(try order(definition, origin, directories, environment), environment)
-        }
-    }
-
-    func order(
-        _ definition: DatabaseDefinition,
-        _ origin: HookOrigin?,
-        _ directories: AgentDirectories,
-        _ environment: [String: String]
-    ) throws -> ServerOperation {
-        let order = try ServerOperation(
-            on: definition,
-            named: database,
-            for: origin,
-            knowing: directories,
-            environment: environment,
-            print: StepOutput.say
-        )
-        try order.requireOwnData()
-        return order
-    }
-
-    private func deed(
-        _ prepare: (DatabaseDefinition, HookOrigin?, AgentDirectories, [String: String]) throws -> Deed
-    ) throws -> Deed {
+    private func prepare(_ operation: ([String: String]) throws -> DatabaseOperation) throws -> any DatabaseWork {
         let (definitions, directories) = try AgentConfiguration.read(config) { file throws(PortError) in
             (try file.databaseDefinitions, file.fencing.directories)
         }
@@ -227,7 +149,8 @@ struct DatabaseWork: ParsableArguments {
             throw PortError(.rejected, "\(config) defines no database \(database)")
         }
         let environment = ProcessInfo.processInfo.environment
-        return try prepare(definition, HookOrigin(environment), directories, environment)
+        let request = DatabaseRequest(origin: HookOrigin(environment), directories: directories, print: StepOutput.say)
+        return try definition.makeDriver(named: database, environment: environment).work(try operation(environment), for: request)
     }
 }
 

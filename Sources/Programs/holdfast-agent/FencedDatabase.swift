@@ -1,3 +1,4 @@
+import PostgresDriver
 import AgentFile
 import ArgumentParser
 import ConfigurationFile

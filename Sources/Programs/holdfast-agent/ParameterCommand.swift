@@ -1,3 +1,4 @@
+import ParameterDriver
 import ArgumentParser
 import ConfigurationFile
 import Domain

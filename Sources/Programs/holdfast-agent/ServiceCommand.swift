@@ -1,5 +1,5 @@
+import ServiceDriver
 import ArgumentParser
-import CloudServices
 import ConfigurationFile
 import Domain
 import FoundationEssentials

@@ -1,7 +1,9 @@
 import Domain
 import Testing
 
-@testable import Databases
+@testable import Driver
+@testable import PostgresDriver
+
 
 /// What is made of backups, by their times and sizes.
 struct BackupInventoryTests {

@@ -1,7 +1,8 @@
 import Domain
 import Testing
 
-@testable import Databases
+@testable import PostgresDriver
+
 
 /// How far a restore can go in an archived log, by the names of its files.
 struct LogArchiveTests {

@@ -7,7 +7,7 @@ import Testing
 
 @testable import Checks
 @testable import AgentFile
-@testable import CloudServices
+@testable import ServiceDriver
 
 /// The step and the check `s3.manifest`, and `s3.restore` by what was written down.
 struct AWSContentManifestTests {

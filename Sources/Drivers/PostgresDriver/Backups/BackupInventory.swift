@@ -1,3 +1,4 @@
+import Driver
 import Domain
 
 /// What one look finds of the backups of a region.
@@ -142,37 +143,8 @@ extension BackupInventory.Log {
     }
 }
 
-/// What a check of backups demands.
-package struct BackupLimits: Hashable, Sendable {
-    /// How much a restore may lose.
-    var age: Duration?
-    /// How far back a restore must be possible.
-    var depth: Duration?
-    /// The least size of the newest backup, in percent of its predecessors' size.
-    var size: Int
-
-    package init(age: Duration? = nil, depth: Duration? = nil, size: Int = 50) {
-        self.age = age
-        self.depth = depth
-        self.size = size
-    }
-
-    package init(_ parameters: Parameters) {
-        func duration(_ name: String) -> Duration? { parameters[name]?.scalarText.flatMap { Duration(text: $0) } }
-        let size = parameters["size_below"]?.scalarText.flatMap { Int($0) }
-        self.init(age: duration("age_above"), depth: duration("keep"), size: size ?? BackupLimits().size)
-    }
-}
-
 extension Duration {
     fileprivate var inSeconds: Double { Double(wholeMilliseconds) / 1000 }
-
-    /// Rounded for people: a duration of days needs no seconds.
-    var rough: String {
-        let seconds = wholeMilliseconds / 1000
-        let unit: Int64 = seconds >= 2 * 86_400 ? 3600 : seconds >= 2 * 3600 ? 60 : 1
-        return Duration.seconds(seconds / unit * unit).text
-    }
 }
 
 extension Int64 {

@@ -1,4 +1,6 @@
+import Driver
 import AgentFile
+import AgentState
 import ConfigurationFile
 import Domain
 import Glibc
@@ -43,13 +45,6 @@ struct ReadableBackup: Hashable {
     var log: String?
 }
 
-/// Why backups cannot be judged.
-package struct BackupFault: Error, Hashable {
-    package var message: String
-    /// The agent may not or cannot look, which says nothing about the backups.
-    package var isOurs: Bool
-}
-
 extension BackupDefinition {
     /// Where the files are kept; other hosts are asked over `web`.
     func makeStore(over web: WebClient) -> any BackupStore {
@@ -69,47 +64,33 @@ extension BackupDefinition {
     private static let unfinished = [".tmp", ".part", ".partial", ".new"]
 }
 
-/// Looks at the backups that agent.yaml defines.
-package struct BackupInspector: Sendable {
-    private enum Place {
-        case store(any BackupStore)
-        case instance(SideBySide<RDSBackupDefinition, AWSServiceDefinition>)
-    }
-
-    private let places: [BackupName: Place]
-    private let web: WebClient
+/// Base backups and archived WAL of PostgreSQL, in a directory or a bucket.
+package struct PostgresBackups: BackupDriver {
+    private let definition: BackupDefinition
+    private let name: BackupName
+    private let store: any BackupStore
     private let clock = SystemTime()
 
-    package init(_ definitions: [BackupName: BackupDefinition], over web: WebClient) {
-        places = definitions.mapValues { $0.rds.map { .instance($0) } ?? .store($0.makeStore(over: web)) }
-        self.web = web
+    package init(_ definition: BackupDefinition, named name: BackupName, over web: WebClient) {
+        self.definition = definition
+        self.name = name
+        store = definition.makeStore(over: web)
     }
 
-    /// How they are now, or why that is unknown. It always returns in time.
-    package func judge(
-        _ name: BackupName,
-        by limits: BackupLimits,
-        within limit: Duration
-    ) async -> Result<BackupJudgement, BackupFault> {
-        switch places[name] {
-        case .store(let store):
-            let now = clock.wall
-            return await store.look(at: now, within: limit).map { BackupJudgement($0, by: limits, at: now) }
-        case .instance(let definition):
-            return await RDSBackups(definition, over: web, within: limit).judge(by: limits, on: clock)
-        case nil:
-            return .failure(BackupFault(message: "agent.yaml on this host defines no backups \(name)", isOurs: true))
-        }
+    package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
+        let now = clock.wall
+        return await store.look(at: now, within: limit).map { BackupJudgement($0, by: limits, at: now) }
     }
-}
 
-/// How backups are, by what a check demands.
-package struct BackupJudgement: Hashable, Sendable {
-    /// Everything that is wrong with them.
-    package var complaints: [String]
-    /// For people, where nothing is.
-    package var summary: String
-    package var figures: [String: Double]
+    package var restoreDefect: String? { nil }
+
+    package func testRestore(
+        queries: [String],
+        noting _: AgentDirectories,
+        print: @escaping @Sendable (String) -> Void
+    ) async throws(PortError) {
+        try await BackupTest(of: definition, named: name, queries: queries, print: print).run()
+    }
 }
 
 extension BackupJudgement {

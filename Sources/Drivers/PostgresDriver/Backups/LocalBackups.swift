@@ -1,3 +1,4 @@
+import Driver
 import AgentFile
 import CLinux
 import Domain

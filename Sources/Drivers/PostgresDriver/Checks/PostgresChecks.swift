@@ -1,62 +1,64 @@
-import Databases
+import Driver
+import AgentFile
 import Domain
 import PostgreSQL
 
-// The checks `postgres` and `postgres.replication`.
-extension LocalCheckRunner {
-    /// Whether a server answers and takes writes, and how close it is to its limits.
-    func lookAtServer(_ check: AssignedCheck) async -> Observation {
-        if let rds = databases.instanceWithoutLogin(check) {
-            return await lookAtInstance(
-                RDSClient(rds.own.instance, at: rds.shared, over: web, within: check.timeout),
-                check
-            )
-        }
+/// The checks `postgres` and `postgres.replication` over SQL, for any PostgreSQL server that the agent can log in to.
+package struct PostgresChecks: Sendable {
+    private let name: DatabaseName
+    private let sampler: ReplicationSampler
+    /// A managed service archives WAL by itself, and promotes with its own privileges.
+    private let isManaged: Bool
+
+    package init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
+        self.name = name
+        sampler = ReplicationSampler(definition, named: name, environment: environment)
+        isManaged = definition.isManaged
+    }
+
+    /// Whether a server responds and accepts writes, and how close it is to its limits.
+    package func observeServer(for check: AssignedCheck) async -> Observation {
         let writes = check.with["writes"] != .flag(false)
         let limit = check.timeout
-        return await look(check) { place throws(PostgresFailure) in
+        return await observe { place throws(PostgresFailure) in
             try ServerState(trying: place, writes: writes, within: limit)
         } judge: { state, took in
-            self.databases.countTestWrite(state, of: check.database)
+            self.sampler.countTestWrite(state)
             return self.judge(state, by: check, took)
         }
     }
 
     /// How far a standby is behind, and whether a primary's standbys follow it.
-    func lookAtReplication(_ check: AssignedCheck) async -> Observation {
-        if let rds = databases.instanceWithoutLogin(check) { return await lookAtReplica(rds, check) }
+    package func observeReplication(for check: AssignedCheck) async -> Observation {
         let limit = check.timeout
-        return await look(check) { place throws(PostgresFailure) in
+        return await observe { place throws(PostgresFailure) in
             try ReplicationState(of: place, within: limit)
         } judge: { state, took in
             switch state {
             case .primary(let primary):
-                let observation = primary.observation(took, testWrites: self.databases.testWrites(of: check.database))
-                return self.adding(primary.archive, to: observation, of: check)
+                let observation = primary.observation(took, testWrites: self.sampler.testWrites)
+                return self.adding(primary.archive, to: observation)
             case .standby(let standby):
-                return self.adding(standby.archive, to: self.judge(standby, by: check, took), of: check)
+                return self.adding(standby.archive, to: self.judge(standby, by: check, took))
             case .fenced(let fenced): return fenced.observation(took)
             }
         }
     }
 
-    /// RDS archives by itself.
-    private func adding(_ archive: ArchiveSettings, to seen: Observation, of check: AssignedCheck) -> Observation {
-        guard databases.instance(check) == nil else { return seen }
+    private func adding(_ archive: ArchiveSettings, to seen: Observation) -> Observation {
+        guard !isManaged else { return seen }
         var observation = seen
-        let state = databases.archiving(by: archive, of: check.database)
+        let state = sampler.archiving(by: archive)
         observation.figures[ReplicationFigure.archiving.rawValue] = Double(state.rawValue)
         return observation
     }
 
-    private func look<State: Sendable>(
-        _ check: AssignedCheck,
+    private func observe<State: Sendable>(
         _ work: @escaping @Sendable (String) throws(PostgresFailure) -> State,
         judge: (State, Duration) -> Observation
     ) async -> Observation {
-        guard let name = check.with["database"]?.scalarText else { return .notRun("the check names no database") }
         let start = ContinuousClock.now
-        let seen = await databases.look(at: DatabaseName(name), work)
+        let seen = await sampler.probe(work)
         let took = ContinuousClock.now - start
         switch seen {
         case .success(let state): return judge(state, took)
@@ -68,7 +70,7 @@ extension LocalCheckRunner {
                     .warning("no connection is left for others: \(failure.message)")
             }
             guard !failure.isOurs else { return Observation(outcome: .notRun, summary: failure.message, took: took) }
-            let stopped = databases.commandToStart(DatabaseName(name)).map {
+            let stopped = sampler.commandToStart.map {
                 "its server does not run; on its host: \($0)"
             }
             return Observation(outcome: .failed, summary: stopped ?? failure.message, took: took)
@@ -89,13 +91,12 @@ extension LocalCheckRunner {
     }
 
     private func judge(_ standby: ReplicationState.Standby, by check: AssignedCheck, _ took: Duration) -> Observation {
-        let name = check.database
-        let (lag, timeline) = databases.lag(of: standby, of: name, lookTook: took)
-        let stop = databases.stoppedStream(of: standby, named: name)
+        let (lag, timeline) = sampler.lag(of: standby, probeTook: took)
+        let stop = sampler.stoppedStream(of: standby)
         let position = standby.figures(timeline, isStopped: stop != nil)
-        if let hindrance = standby.hindrance, lag == nil || !databases.mayPrepare(name) {
+        if let hindrance = standby.hindrance, lag == nil || !sampler.mayPrepare {
             let (outcome, mark): (Observation.Outcome, String) =
-                databases.mayPrepare(name) ? (.passed, "warning: ") : (.failed, "it cannot be promoted: ")
+                sampler.mayPrepare ? (.passed, "warning: ") : (.failed, "it cannot be promoted: ")
             // The lag that was seen counts all the same.
             let figures = position.merging(lag?.figures ?? [:]) { position, _ in position }
             return Observation(outcome: outcome, summary: mark + hindrance, took: took, figures: figures)
@@ -111,8 +112,7 @@ extension LocalCheckRunner {
         let complaints =
             [standby.hindrance, stop?.cause ?? standby.complaintOfSource].compactMap { $0 }
             + standby.slots.compactMap(\.complaintOfStandby)
-            // RDS promotes by its own rights.
-            + (standby.mayBePromoted || databases.instance(check) != nil
+            + (standby.mayBePromoted || isManaged
                 ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
         let warning = isOld || standby.receiver == nil || !complaints.isEmpty ? "warning: " : ""
         return Observation(
@@ -125,14 +125,14 @@ extension LocalCheckRunner {
 
     /// What a database is like now: it gets a write. Controllers wait for a changed answer when they move its application, and each change
     /// costs a message: the same state has the same words.
-    package func describe(_ name: DatabaseName, of application: ApplicationID?) async -> DatabaseDescription {
+    package func describe(for application: ApplicationID?) async -> DatabaseDescription {
         var description = DatabaseDescription(name: name, application: application)
-        let seen = await databases.look(at: name) { place throws(PostgresFailure) in
+        let seen = await sampler.probe { place throws(PostgresFailure) in
             try ServerState(trying: place, writes: true, within: Self.longestWrite)
         }
         switch seen {
         case .success(let state):
-            databases.countTestWrite(state, of: name)
+            sampler.countTestWrite(state)
             description.reason = state.refusalOfWrites
             description.takesWrites = description.reason == nil
         case .failure(.failed(let failure)) where !failure.isOurs:
@@ -143,15 +143,13 @@ extension LocalCheckRunner {
     }
 
     /// To be called every few seconds: the check `postgres.replication` tells what it has found.
-    package func lookAtStreams() async { await databases.lookAtStreams() }
+    package func diagnoseReplication() async { await sampler.diagnoseStream() }
 
     /// Customers do not wait longer either.
     private static let longestWrite = Duration.seconds(5)
 }
 
 extension AssignedCheck {
-    fileprivate var database: DatabaseName { DatabaseName(with["database"]?.scalarText ?? "") }
-
     fileprivate func duration(_ name: String) -> Duration? { with[name]?.scalarText.flatMap { Duration(text: $0) } }
 }
 

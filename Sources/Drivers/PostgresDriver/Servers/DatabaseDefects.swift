@@ -12,8 +12,12 @@ extension DatabaseDefinition {
             + (server?.defects(at: "databases.\(name).server", in: environment) ?? [])
     }
 
-    /// The first defect that would make this action fail.
-    package func defect(of name: DatabaseName, for action: DatabaseAction, in environment: [String: String]) -> String?
+    /// For each action, the first of those defects that would make it fail.
+    package func configurationDefects(of name: DatabaseName, in environment: [String: String]) -> [DatabaseAction: String] {
+        actions.reduce(into: [:]) { $0[$1] = defect(of: name, for: $1, in: environment) }
+    }
+
+    private func defect(of name: DatabaseName, for action: DatabaseAction, in environment: [String: String]) -> String?
     {
         let isAboutOthers =
             switch action {

@@ -1,3 +1,4 @@
+import Driver
 import Domain
 import Host
 import Ports
@@ -7,7 +8,7 @@ import PostgreSQL
 ///
 /// First it changes the settings, so that the server is read-only after any start. Then it stops the server with all
 /// its processes. So there is no state in between, and the fence can be interrupted at any moment and run again.
-package struct DatabaseFence {
+package struct DatabaseFence: DatabaseWork {
     private let order: ServerOperation
     private let stops: Bool
     private let files: ServerFiles

@@ -1,10 +1,11 @@
+import Driver
 import Domain
 import Ports
 import PostgreSQL
 
 /// Lets the standby of this host follow the server that takes writes now, without copying anything, and prints its
 /// results as hooks do.
-package struct DatabaseFollow {
+package struct DatabaseFollow: DatabaseWork {
     private let order: ServerOperation
     private let files: ServerFiles
 

@@ -1,3 +1,4 @@
+import Driver
 import Domain
 import Host
 import Ports

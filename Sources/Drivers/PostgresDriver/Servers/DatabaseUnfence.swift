@@ -1,3 +1,4 @@
+import Driver
 import Domain
 import Host
 import Ports
@@ -6,7 +7,7 @@ import PostgreSQL
 /// Lets the fenced server of this host take writes again, on a new timeline, and prints its results as hooks do.
 ///
 /// It can be interrupted at any moment and run again.
-package struct DatabaseUnfence: Sendable {
+package struct DatabaseUnfence: DatabaseWork, Sendable {
     private let order: ServerOperation
     private let isAlone: Bool
     private let files: ServerFiles

@@ -57,14 +57,6 @@ extension DivergedTransactions {
     }
 }
 
-/// Why a rejoin has not begun: it would replace what exists only on this server, and no one has said that it may.
-package struct RejoinRefusal: Hashable, Sendable {
-    /// One line for people.
-    package let reason: String
-    /// What `--keep` has to say so that it goes on.
-    package let answer: String
-}
-
 /// What a server committed after another was promoted in its place, according to its log (PostgreSQL 15, `pg_waldump`).
 ///
 /// Nobody misses those that have changed nothing but what the server keeps for itself, such as new statistics of a table: that goes on for

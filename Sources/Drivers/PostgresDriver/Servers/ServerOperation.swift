@@ -36,9 +36,6 @@ package struct ServerOperation: Sendable {
         environment: [String: String],
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
-        guard database.rds == nil else {
-            throw PortError(.rejected, "database \(name) is on RDS, for which there are only promote, fence and rejoin")
-        }
         guard let definition = database.server else {
             let message =
                 "databases.\(name).server is missing: add it, with the commands that stop and start the server"

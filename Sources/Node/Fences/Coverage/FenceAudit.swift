@@ -1,7 +1,7 @@
+import PostgresDriver
 import StatusEndpoint
 import AgentFile
 import AgentState
-import Databases
 import Domain
 import Host
 import Logging

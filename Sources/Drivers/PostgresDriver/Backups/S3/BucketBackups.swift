@@ -1,3 +1,4 @@
+import Driver
 import AWS
 import AgentFile
 import Domain

@@ -1,6 +1,6 @@
+import Driver
 import AWS
 import AgentFile
-import CloudServices
 import Domain
 import HTTP
 import Host

@@ -1,0 +1,32 @@
+import AgentFile
+import Domain
+import Driver
+import HTTP
+import PostgresDriver
+import RDSDriver
+
+// The only place that chooses a driver for a database or for its backups.
+
+extension DatabaseDefinition {
+    /// - Parameters:
+    ///   - name: the database's name in agent.yaml.
+    ///   - environment: the variables that may contain connection strings.
+    ///   - web: the HTTP client, created only if the driver calls an API.
+    /// - Returns: the driver for this database.
+    package func makeDriver(
+        named name: DatabaseName,
+        environment: [String: String],
+        over web: @autoclosure () -> WebClient = WebClient()
+    ) -> any DatabaseDriver {
+        if let rds { return RDSPostgres(self, on: rds, named: name, environment: environment, over: web()) }
+        return SelfHostedPostgres(self, named: name, environment: environment)
+    }
+}
+
+extension BackupDefinition {
+    /// The driver for these backups, which have `name` in agent.yaml.
+    package func makeDriver(named name: BackupName, over web: WebClient = WebClient()) -> any BackupDriver {
+        if let rds { return RDSBackups(rds, named: name, over: web) }
+        return PostgresBackups(self, named: name, over: web)
+    }
+}

@@ -1,0 +1,48 @@
+import AgentFile
+import ConfigurationFile
+import Domain
+import Host
+import Ports
+import PostgreSQL
+
+extension DatabaseDefinition {
+    /// What `--check` reports about the connection to a PostgreSQL server. It connects once, and changes nothing. If this
+    /// host has a fence, that may be what refuses the connection.
+    package func connectionFindings(
+        of name: DatabaseName,
+        in environment: [String: String],
+        hostHasFence: Bool
+    ) async -> [SetupFinding] {
+        // The agent's unit may set what this shell does not.
+        let unset = [place.variable, server?.source?.variable].compactMap { $0 }.filter { environment[$0] == nil }
+        let complete = environment.merging(unset.map { ($0, "") }) { old, _ in old }
+        let defects =
+            unset.map {
+                SetupFinding.warning("databases.\(name): \($0) is not set here; the agent's unit must set it")
+            }
+            + defects(of: name, in: complete).map { .error($0) }
+        let text: String
+        do throws(PortError) { text = try place.connectionString(of: name, in: environment) } catch { return defects }
+        let answer = await DedicatedThread.run { () -> Result<ServerState, PostgresFailure> in
+            Result { () throws(PostgresFailure) in try ServerState(of: text, writes: false, within: Self.patience) }
+        }
+        switch answer {
+        case .success(let state):
+            let mistake = await DedicatedThread.run { server?.mistakenData(of: text, named: name) }
+            let trouble = await server?.troubleWithSource(of: name, at: text, in: environment).map { trouble in
+                switch trouble {
+                case .mistake(let text): SetupFinding.error(text)
+                case .missingRights(let text), .silence(let text): SetupFinding.warning(text)
+                }
+            }
+            return defects + [mistake.map { .error($0) }, trouble].compactMap { $0 }
+                + [.ok("databases.\(name): \(state.isStandby ? "standby" : "primary")")]
+        case .failure(let failure) where hostHasFence && !failure.isOurs:
+            let reason = "this is normal while this host's fence is closed"
+            return defects + [.warning("databases.\(name): \(failure.message); \(reason)")]
+        case .failure(let failure): return defects + [.error("databases.\(name): \(failure.message)")]
+        }
+    }
+
+    private static var patience: Duration { .seconds(5) }
+}

@@ -1,0 +1,129 @@
+import AWS
+import AgentFile
+import ConfigurationFile
+import Domain
+import Driver
+import HTTP
+import Ports
+import PostgresDriver
+
+/// The driver for an instance of Amazon RDS for PostgreSQL.
+///
+/// Steps use the AWS API. Checks use SQL if agent.yaml has a connection string for the instance, and otherwise the API.
+package struct RDSPostgres: DatabaseDriver {
+    private let definition: DatabaseDefinition
+    private let rds: DatabaseDefinition.RDS
+    private let name: DatabaseName
+    private let environment: [String: String]
+    private let web: WebClient
+    private let sql: PostgresChecks
+    private let api: RDSChecks
+
+    package init(
+        _ definition: DatabaseDefinition,
+        on rds: DatabaseDefinition.RDS,
+        named name: DatabaseName,
+        environment: [String: String],
+        over web: WebClient
+    ) {
+        self.definition = definition
+        self.rds = rds
+        self.name = name
+        self.environment = environment
+        self.web = web
+        sql = PostgresChecks(definition, named: name, environment: environment)
+        api = RDSChecks(rds, over: web)
+    }
+
+    // MARK: Checks
+
+    package func observeServer(for check: AssignedCheck) async -> Observation {
+        definition.hasPlace ? await sql.observeServer(for: check) : await api.observeInstance(for: check)
+    }
+
+    package func observeReplication(for check: AssignedCheck) async -> Observation {
+        let seen = definition.hasPlace ? await sql.observeReplication(for: check) : await api.observeReplica(for: check)
+        return await api.addingZones(to: seen, check)
+    }
+
+    package func diagnoseReplication() async { await sql.diagnoseReplication() }
+
+    package func describe(for application: ApplicationID?) async -> DatabaseDescription {
+        await sql.describe(for: application)
+    }
+
+    // MARK: Preflight
+
+    package func findings(hostHasFence: Bool) async -> [SetupFinding] {
+        let found = await client.finding(at: "databases.\(name)")
+        let source = [await rds.sourceClient?.finding(at: "databases.\(name).rds.source")].compactMap { $0 }
+        guard found.verdict != .error else { return [found] + source }
+        guard definition.hasPlace else {
+            let advice = """
+                databases.\(name) has no dsn_file: an idle replica counts as up to 7 minutes behind, which may hold a failover, and \
+                planned moves cannot wait for the last write
+                """
+            return [found, .warning(advice)] + source
+        }
+        return await source + definition.connectionFindings(of: name, in: environment, hostHasFence: hostHasFence)
+    }
+
+    package func defects() async -> [DatabaseAction: String] {
+        let configured = definition.configurationDefects(of: name, in: environment)
+        return configured.merging(await liveDefects()) { first, _ in first }
+    }
+
+    /// The defects that only RDS or the running server can show.
+    private func liveDefects() async -> [DatabaseAction: String] {
+        if let defect = await client.defect(named: name) {
+            return Dictionary(uniqueKeysWithValues: definition.actions.map { ($0, defect) })
+        }
+        var defects: [DatabaseAction: String] = [:]
+        defects[.rejoin] = await rds.sourceClient?.defect(named: name)
+        if definition.hasPlace, let text = try? definition.place.connectionString(of: name, in: environment) {
+            defects[.fence] = await RDSFence.defect(at: text)
+        }
+        return defects
+    }
+
+    private var client: RDSClient { RDSClient(rds.own.instance, at: rds.shared, over: web) }
+
+    // MARK: Steps
+
+    package func work(_ operation: DatabaseOperation, for request: DatabaseRequest) throws(PortError) -> any DatabaseWork {
+        switch operation {
+        case .promote(let end):
+            try RDSPromotion(
+                of: definition,
+                on: rds,
+                named: name,
+                after: end,
+                for: request.origin,
+                noting: request.directories,
+                environment: environment,
+                print: request.print
+            )
+        case .fence:
+            try RDSFence(of: definition, named: name, for: request.origin, environment: environment, print: request.print)
+        case .rejoin:
+            try RDSRejoin(of: rds, named: name, for: request.origin, knowing: request.directories, print: request.print)
+        case .unfence, .follow:
+            throw PortError(.rejected, "database \(name) is on RDS, for which there are only promote, fence and rejoin")
+        }
+    }
+}
+
+extension RDSClient {
+    fileprivate func finding(at key: String) async -> SetupFinding {
+        do throws(AWSFailure) { return .ok("\(key): \(try await state().summary)") } catch {
+            return .error("\(key): \(error.message)")
+        }
+    }
+
+    /// Why RDS refuses to describe the instance.
+    fileprivate func defect(named name: DatabaseName) async -> String? {
+        await PortError.defect { () async throws(PortError) in
+            do throws(AWSFailure) { _ = try await state() } catch { throw PortError(error, about: "\(name)") }
+        }
+    }
+}
