@@ -157,7 +157,7 @@ import Testing
             try await archive()
         }
         let names = try FileManager.default.contentsOfDirectory(atPath: place("archive"))
-        let second = try #require(names.filter(LogArchive.isSegment).sorted().dropLast().last)
+        let second = try #require(names.filter(WALArchive.isSegment).sorted().dropLast().last)
         try asPostgres("dd", "if=/dev/zero", "of=\(place("archive/\(second)"))", "bs=1M", "count=16")
         try await expectFailure("the archived log can be read only up to", of: test())
         try asPostgres("rm", place("archive/\(second)"))

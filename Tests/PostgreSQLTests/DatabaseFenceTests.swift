@@ -187,8 +187,8 @@ import Testing
         let server = try primary()
         try await fence(server, by: "app-7").run()
         try await expectReadOnly(server)
-        let promotion = Promotion(at: server.place(), note: {}, tell: { _ in })
-        let refusal = await #expect(throws: PostgresFailure.self) { try await promotion.run(wasOrdered: false) }
+        let promotion = Promotion(at: server.place(), note: {}, report: { _ in })
+        let refusal = await #expect(throws: PostgresFailure.self) { try await promotion.run(wasRequested: false) }
         #expect(
             refusal?.message.contains("the server is fenced (") == true && refusal?.message.contains("app-7") == true
         )

@@ -6,7 +6,6 @@ import Testing
 @testable import Driver
 @testable import PostgresDriver
 
-
 /// A further standby after a failover.
 @Suite(aFewAtOnce) struct DatabaseFollowTests {
     private let host: ServerHost

@@ -8,7 +8,6 @@ import Testing
 @testable import Driver
 @testable import PostgresDriver
 
-
 /// What may happen to the data of an old primary while it is made a standby, and where they may lie.
 @Suite(aFewAtOnce) struct DatabaseRejoinHazardTests {
     private let host: ServerHost

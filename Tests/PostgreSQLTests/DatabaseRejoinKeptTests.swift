@@ -8,7 +8,6 @@ import Testing
 @testable import Driver
 @testable import PostgresDriver
 
-
 /// What only an old primary has is kept when it rejoins, so that people can read it.
 @Suite(aFewAtOnce) struct DatabaseRejoinKeptTests {
     private let host: ServerHost

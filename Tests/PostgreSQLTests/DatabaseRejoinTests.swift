@@ -136,16 +136,16 @@ import Testing
 
     /// The settings of the new primary name a slot that only its own source had.
     @Test(arguments: [true, false])
-    func missingReplicationSlotIsCreatedOrNotUsed(hasRoom: Bool) async throws {
+    func missingReplicationSlotIsCreatedOrNotUsed(hasDiskSpace: Bool) async throws {
         let settings = ServerHost.hints.merging(["max_replication_slots": "1"]) { $1 }
         let (old, new) = try await host.diverged(settings: settings)
         try new.execute("ALTER SYSTEM SET primary_slot_name = 'west'")
-        if !hasRoom { try new.execute("SELECT pg_create_physical_replication_slot('other')") }
+        if !hasDiskSpace { try new.execute("SELECT pg_create_physical_replication_slot('other')") }
         try await rejoin(old, to: new).mustRun()
         #expect(printed.output("method") == "rewind", "\(printed.text)")
         try await host.requireEqual(old, new)
         let used = try new.execute("SELECT slot_name FROM pg_replication_slots WHERE active")
-        #expect(used == (hasRoom ? "west" : ""), "\(printed.text)")
+        #expect(used == (hasDiskSpace ? "west" : ""), "\(printed.text)")
     }
 
     /// It had nothing of its own, so nothing has to be copied.
@@ -163,9 +163,9 @@ import Testing
     @Test func serverAheadOfTheSourceIsNotOverwritten() async throws {
         let source = try await host.diverged().new
         let leader = try ReplicationSource(at: ConnectionString(source.place()), within: .seconds(10))
-        #expect(try leader.hasLog(from: leader.end, within: .seconds(10)))
-        #expect(try leader.hasLog(from: #require(LogPosition("FF/0")), within: .seconds(10)))
-        #expect(try !leader.hasLog(from: #require(LogPosition("0/28")), within: .seconds(10)))
+        #expect(try leader.hasWAL(from: leader.end, within: .seconds(10)))
+        #expect(try leader.hasWAL(from: #require(LogPosition("FF/0")), within: .seconds(10)))
+        #expect(try !leader.hasWAL(from: #require(LogPosition("0/28")), within: .seconds(10)))
 
         let server = try PostgresServer(following: source)
         try host.control(source, "stop").expectSuccess()

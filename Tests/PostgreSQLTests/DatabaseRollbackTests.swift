@@ -7,7 +7,6 @@ import Testing
 @testable import Driver
 @testable import PostgresDriver
 
-
 /// A move is rolled back to its old primary, and servers that were promoted beside the active one become its standbys.
 @Suite(aFewAtOnce) struct DatabaseRollbackTests {
     private let host: ServerHost

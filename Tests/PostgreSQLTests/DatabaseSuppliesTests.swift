@@ -17,7 +17,7 @@ import Testing
 
     private func shortages(of supplies: ResourceMonitor) async -> [String: String] {
         var watch = ResourceTracker()
-        let found = watch.shortages(of: await supplies.supplies())
+        let found = watch.shortages(of: await supplies.sample())
         return Dictionary(found.map { ($0.subject, $0.text) }) { first, _ in first }
     }
 

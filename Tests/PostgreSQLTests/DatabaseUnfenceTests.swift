@@ -5,7 +5,6 @@ import Testing
 
 @testable import PostgresDriver
 
-
 /// A fenced primary takes writes again, unless another server has taken its place.
 @Suite(aFewAtOnce) struct DatabaseUnfenceTests {
     private let host: ServerHost

@@ -63,12 +63,12 @@ import Testing
     private func test(_ queries: String..., in region: String = "us-east-1") throws -> RDSBackupTest {
         let directories = AgentDirectories(state: scratch.path, runtime: scratch.path)
         return RDSBackupTest(
-of: try #require(definition(in: region).rds),
-                named: "main",
-                queries: queries,
-                noting: directories,
-                print: printed.add
-            )
+            of: try #require(definition(in: region).rds),
+            named: "main",
+            queries: queries,
+            noting: directories,
+            print: printed.add
+        )
     }
 
     private func isThere(_ name: String) throws -> Bool {

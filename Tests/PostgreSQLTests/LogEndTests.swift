@@ -5,7 +5,6 @@ import Testing
 
 @testable import PostgresDriver
 
-
 /// Where a server's log ends, however the server did: its spare has to get all of it.
 @Suite(aFewAtOnce) struct LogEndTests {
     private let host: ServerHost
@@ -26,7 +25,7 @@ import Testing
         let written = try #require(LogPosition(try server.execute("SELECT pg_current_wal_flush_lsn()")))
         try host.control(server, "stop", "-m", "immediate").expectSuccess()
         let control = try await files.control()
-        let end = try #require(await files.logEnd(control))
+        let end = try #require(await files.walEnd(control))
         #expect(end >= written)
         #expect(try await !files.hasRecord(after: end, on: 1, control))
         #expect(try await files.hasRecord(after: control.start, on: 1, control))
@@ -34,7 +33,7 @@ import Testing
         try tearRecord(at: end, control)
         let told = try dump(control)
         #expect(told.contains("unexpected pageaddr"), "\(told)")
-        #expect(await files.logEnd(control) == end)
+        #expect(await files.walEnd(control) == end)
         #expect(try await !files.hasRecord(after: end, on: 1, control))
     }
 
@@ -43,10 +42,10 @@ import Testing
         try host.control(server, "stop", "-m", "immediate").expectSuccess()
         let control = try await files.control()
         for name in try FileManager.default.contentsOfDirectory(atPath: segments)
-        where LogArchive.isSegment(name) && name > control.segment(of: control.start) {
+        where WALArchive.isSegment(name) && name > control.segment(of: control.start) {
             try FileManager.default.removeItem(atPath: "\(segments)/\(name)")
         }
-        let end = try #require(await files.logEnd(control))
+        let end = try #require(await files.walEnd(control))
         #expect(end.bytes == (control.start.bytes / control.segmentBytes + 1) * control.segmentBytes)
     }
 
@@ -59,7 +58,7 @@ import Testing
         #expect(try await eventually { try await !files.isRunning() })
         let control = try await files.control()
         #expect(control.timeline == 2)
-        #expect(await files.logEnd(control) != nil)
+        #expect(await files.walEnd(control) != nil)
     }
 
     /// `pg_waldump` takes the size of all segments from the first that it sees, and one that waits to be written has none.
@@ -68,7 +67,7 @@ import Testing
         try server.execute("INSERT INTO orders VALUES (1001)")
         try host.control(server, "stop", "-m", "immediate").expectSuccess()
         let control = try await files.control()
-        let end = try #require(await files.logEnd(control))
+        let end = try #require(await files.walEnd(control))
 
         var next = LogPosition(bytes: end.bytes + control.segmentBytes)
         while try !dump(control).contains("WAL segment size must be") {
@@ -78,8 +77,8 @@ import Testing
             try #require(FileHandle(forWritingAtPath: path)).truncate(atOffset: control.segmentBytes)
             next = LogPosition(bytes: next.bytes + control.segmentBytes)
         }
-        #expect(await files.logEnd(control) == end)
-        #expect(try await files.loneCommits(after: fork, control)?.count == 1)
+        #expect(await files.walEnd(control) == end)
+        #expect(try await files.divergedCommits(after: fork, control)?.count == 1)
     }
 
     private func dump(_ control: ControlData) throws -> String {

@@ -21,7 +21,7 @@ import Testing
         user: String = "postgres"
     ) -> Promotion {
         let lines = lines
-        return Promotion(at: server.place(user: user), after: end, note: { lines.add("noted") }, tell: lines.add)
+        return Promotion(at: server.place(user: user), after: end, note: { lines.add("noted") }, report: lines.add)
     }
 
     private final class Outcome: Sendable {
@@ -31,7 +31,9 @@ import Testing
         init(of promotion: Promotion) {
             Task {
                 let result: Result<Promotion.Outcome, any Error>
-                do { result = .success(try await promotion.run(wasOrdered: false)) } catch { result = .failure(error) }
+                do { result = .success(try await promotion.run(wasRequested: false)) } catch {
+                    result = .failure(error)
+                }
                 self.result.withLock { $0 = result }
             }
         }
@@ -47,7 +49,7 @@ import Testing
         #expect(isThere)
         #expect(try promotion(of: server).outcome() == nil, "it follows another")
 
-        let outcome = try await promotion(of: server).run(wasOrdered: false)
+        let outcome = try await promotion(of: server).run(wasRequested: false)
         #expect(outcome.timeline == 2)
         #expect(try #require(outcome.received) >= #require(end))
         #expect(outcome.position > end ?? outcome.position)
@@ -62,13 +64,13 @@ import Testing
         try source.execute("CREATE ROLE looker LOGIN SUPERUSER")
         try source.execute("ALTER ROLE looker SET default_transaction_read_only = on")
         let server = try PostgresServer(following: source)
-        #expect(try await promotion(of: server, user: "looker").run(wasOrdered: false).timeline == 2)
+        #expect(try await promotion(of: server, user: "looker").run(wasRequested: false).timeline == 2)
     }
 
     /// As after a crash of the process that had ordered it: a server is promoted only once.
     @Test func promotedServerIsNotPromotedAgain() async throws {
         let server = try PostgresServer()
-        let outcome = try await promotion(of: server).run(wasOrdered: true)
+        let outcome = try await promotion(of: server).run(wasRequested: true)
         #expect(outcome.timeline == 1 && outcome.received == nil)
         #expect(lines.text.isEmpty)
     }
@@ -77,7 +79,7 @@ import Testing
     @Test func serverThatWasNeverAStandbyIsNotPromoted() async throws {
         let server = try PostgresServer()
         let failure = await #expect(throws: PostgresFailure.self) {
-            try await promotion(of: server).run(wasOrdered: false)
+            try await promotion(of: server).run(wasRequested: false)
         }
         #expect(failure?.message.hasPrefix("the server is not a standby") == true)
         #expect(lines.text.isEmpty)
@@ -93,7 +95,7 @@ import Testing
         let end = try source.execute("SELECT pg_current_wal_flush_lsn()")
         let isThere = try await eventually { try server.execute("SELECT pg_last_wal_receive_lsn() >= '\(end)'") == "t" }
         #expect(isThere)
-        #expect(try await promotion(of: server).run(wasOrdered: false).timeline == 2)
+        #expect(try await promotion(of: server).run(wasRequested: false).timeline == 2)
         #expect(try server.execute("SELECT count(*) FROM orders") == "1000")
     }
 
@@ -102,7 +104,7 @@ import Testing
         try source.execute("CREATE ROLE plain LOGIN IN ROLE pg_monitor")
         let server = try PostgresServer(following: source)
         let plain = promotion(of: server, user: "plain")
-        let failure = await #expect(throws: PostgresFailure.self) { try await plain.run(wasOrdered: false) }
+        let failure = await #expect(throws: PostgresFailure.self) { try await plain.run(wasRequested: false) }
         #expect(failure?.message.contains("GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer)") == true)
         try source.execute("GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO plain")
     }
@@ -111,7 +113,7 @@ import Testing
         let source = try PostgresServer()
         let server = try PostgresServer(following: source, settings: ["default_transaction_read_only": "on"])
         let failure = await #expect(throws: PostgresFailure.self) {
-            try await promotion(of: server).run(wasOrdered: false)
+            try await promotion(of: server).run(wasRequested: false)
         }
         #expect(failure?.message.contains("default_transaction_read_only is on") == true)
     }

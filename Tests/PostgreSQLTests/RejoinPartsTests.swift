@@ -4,12 +4,11 @@ import Testing
 
 @testable import PostgresDriver
 
-
 /// What programs of PostgreSQL print, and what is told to them.
 struct RejoinPartsTests {
     @Test func commitsAreCountedWithoutProbes() {
-        func record(_ kind: String, _ transaction: Int, _ deed: String) -> String {
-            "rmgr: \(kind) len (rec/tot):     34/    34, tx:        \(transaction), lsn: 0/03000060, prev 0/03000028, desc: \(deed)"
+        func record(_ kind: String, _ transaction: Int, _ details: String) -> String {
+            "rmgr: \(kind) len (rec/tot):     34/    34, tx:        \(transaction), lsn: 0/03000060, prev 0/03000028, desc: \(details)"
         }
         let lines = [
             record("Transaction", 741, "COMMIT 2026-01-31 10:00:00.123456 UTC"),
@@ -49,13 +48,13 @@ struct RejoinPartsTests {
             // Only what no standby has either, as in an unlogged table.
             ("Transaction", 751, "COMMIT \(time)"),
         ]
-        let lines = records.map { manager, number, deed in
-            "rmgr: \(manager)  len (rec/tot): 3/ 3, tx:  \(number), lsn: 0/03000060, prev 0/03000028, desc: \(deed)"
+        let lines = records.map { manager, number, details in
+            "rmgr: \(manager)  len (rec/tot): 3/ 3, tx:  \(number), lsn: 0/03000060, prev 0/03000028, desc: \(details)"
         }
         var commits = DivergedCommits()
         for line in lines { commits.take(line) }
         #expect(commits.count == 5, "740, 742, 745, 749, and 747, which is still to be decided")
-        #expect(Array(commits.lone.ranges) == [740..<741, 742..<746, 749..<751])
+        #expect(Array(commits.diverged.ranges) == [740..<741, 742..<746, 749..<751])
         #expect(Array(commits.ended.ranges) == [740..<752])
         var changes = DivergedChanges(of: commits)
         for line in lines { changes.take(line) }

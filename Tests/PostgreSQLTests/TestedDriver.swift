@@ -35,7 +35,11 @@ final class TestedDriver {
     /// The request of a runbook step under epoch 2, or of an operator.
     func request(isManual: Bool = false) -> DatabaseRequest {
         let step = ["HOLDFAST_EXECUTION": "app-7", "HOLDFAST_APPLICATION": "app", "HOLDFAST_EPOCH": "2"]
-        return DatabaseRequest(origin: isManual ? nil : HookOrigin(step), directories: host.directories, print: host.printed.add)
+        return DatabaseRequest(
+            origin: isManual ? nil : HookOrigin(step),
+            directories: host.directories,
+            print: host.printed.add
+        )
     }
 
     /// The driver of a standby. An RDS replica has a SQL endpoint only with `needsLogin`, because moto cannot promote that.
@@ -47,9 +51,13 @@ final class TestedDriver {
             let size = #""DBInstanceClass": "db.t3.micro", "Engine": "postgres", "AllocatedStorage": 20"#
             let owner = #""MasterUsername": "owner", "MasterUserPassword": "not-a-secret""#
             try aws.call("rds", "create_db_instance", #"{"DBInstanceIdentifier": "\#(instance)", \#(size), \#(owner)}"#)
-            let replica = #""DBInstanceIdentifier": "\#(instance)-replica", "SourceDBInstanceIdentifier": "\#(instance)""#
+            let replica =
+                #""DBInstanceIdentifier": "\#(instance)-replica", "SourceDBInstanceIdentifier": "\#(instance)""#
             try aws.call("rds", "create_db_instance_read_replica", "{\(replica)}")
-            let definition = DatabaseDefinition(dsnVariable: needsLogin ? "DSN" : nil, rds: try rds("\(instance)-replica"))
+            let definition = DatabaseDefinition(
+                dsnVariable: needsLogin ? "DSN" : nil,
+                rds: try rds("\(instance)-replica")
+            )
             return driver(definition, at: needsLogin ? try startStandby() : nil)
         }
     }
@@ -59,7 +67,11 @@ final class TestedDriver {
         switch kind {
         case .selfHosted: return try servers.last?.execute("SELECT pg_is_in_recovery()") == "t"
         case .rds:
-            let found = try Self.aws.get().call("rds", "describe_db_instances", #"{"DBInstanceIdentifier": "\#(instance)-replica"}"#)
+            let found = try Self.aws.get().call(
+                "rds",
+                "describe_db_instances",
+                #"{"DBInstanceIdentifier": "\#(instance)-replica"}"#
+            )
             return found.contains(#""ReadReplicaSourceDBInstanceIdentifier": "\#(instance)""#)
         }
     }

@@ -4,10 +4,10 @@ import Glibc
 import Host
 import Ports
 
-/// On whose behalf a database was last ordered to be promoted, as stored on the agent's disk.
+/// Records on the agent's disk which execution last requested the promotion of a database.
 package struct PromotionRequest: Sendable {
     private let path: String
-    /// Where it goes when that disk is full: a failover must not depend on room there.
+    /// Used when that disk is full: a failover must not depend on free space there.
     private let fallback: String
     private let origin: HookOrigin?
     private let directories: AgentDirectories
@@ -21,20 +21,20 @@ package struct PromotionRequest: Sendable {
 
     package var isRollback: Bool { origin?.isRollback == true }
 
-    /// Whether a server that takes writes already counts as promoted.
-    package var acceptsPrimary: Bool { origin == nil || isRollback || wasGiven }
+    /// Whether a server that accepts writes already counts as promoted.
+    package var acceptsPrimary: Bool { origin == nil || isRollback || wasMade }
 
-    package var wasGiven: Bool { origin != nil && last.first == origin?.execution.rawValue }
+    package var wasMade: Bool { origin != nil && last.first == origin?.execution.rawValue }
 
     /// By any execution.
-    package var wasGivenInEpoch: Bool { origin != nil && last.dropFirst().first == origin?.epoch.description }
+    package var wasMadeInEpoch: Bool { origin != nil && last.dropFirst().first == origin?.epoch.description }
 
     /// The execution, and its epoch.
     private var last: [String] {
         (TextFile.read(fallback) ?? TextFile.read(path))?.split(whereSeparator: \.isWhitespace).map(String.init) ?? []
     }
 
-    /// An order that waited for long may be out of date: nothing is done under an epoch that has ended (rule S3).
+    /// Stores the request. One that waited a long time may be stale: nothing is done under an epoch that has ended (rule S3).
     package func note() throws(PortError) {
         guard let origin else { return }
         do throws(PortError) {

@@ -10,7 +10,7 @@ struct ParameterFile: ParameterPlace {
 
     /// - Parameters:
     ///   - path: the file.
-    ///   - key: the name before the `=`, in a file of such lines; `nil` where the file contains only the value.
+    ///   - key: the name before the `=`, in a file of such lines; `nil` if the file contains only the value.
     init(_ path: String, key: String?) {
         self.path = path
         self.key = key

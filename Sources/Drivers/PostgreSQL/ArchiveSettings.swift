@@ -2,9 +2,9 @@ import Domain
 
 /// How a server archives its WAL, or would as a primary (PostgreSQL 15, 20.5.3).
 package struct ArchiveSettings: Hashable, Sendable {
-    /// As far as the server itself can tell.
+    /// As far as the server itself knows.
     package let state: WALArchiving
-    /// The first word of `archive_command`, where that is certainly a program.
+    /// The first token of `archive_command`, if that is certainly a program.
     package let program: String?
 
     init(_ row: PostgresRow) {
@@ -28,7 +28,7 @@ package struct ArchiveSettings: Hashable, Sendable {
 
     /// Commands that operators set to have `archive_mode` on without an archive.
     private static let placeholders: Set = ["", ":", "true", "/bin/true", "/usr/bin/true", "exit 0", "cd ."]
-    /// Any other word may be the shell's own.
+    /// Any other token may be a shell builtin or keyword.
     private static let archivers: Set = [
         "aws", "barman-cloud-wal-archive", "barman-wal-archive", "envdir", "pg_probackup", "pgbackrest", "rsync", "scp",
         "wal-g",

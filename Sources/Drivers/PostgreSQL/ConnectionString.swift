@@ -45,7 +45,7 @@ package struct ConnectionString: Hashable, Sendable {
     /// The whole string.
     package var text: String { withoutPassword + (password.map { " password=\(Self.quoted($0))" } ?? "") }
 
-    /// Whether the server is found without looking up its name, which may take very long.
+    /// Whether the server can be reached without a DNS lookup, which may take very long.
     package var hasAddress: Bool {
         guard let host = settings["host"], settings["hostaddr"] == nil else { return true }
         return host == "localhost" || host.hasPrefix("/") || host.contains(":")
@@ -70,7 +70,7 @@ package struct ConnectionString: Hashable, Sendable {
 
     package var usesSocket: Bool { host.map { $0.hasPrefix("/") || $0.hasPrefix("@") } ?? true }
 
-    /// One for each server that it names (34.1.1.3), whether that takes writes or not.
+    /// One for each server that it names (34.1.1.3), whether that accepts writes or not.
     package var servers: [ConnectionString] {
         let lists = ["host", "hostaddr", "port"].compactMap { name in
             settings[name].map { (name, $0.split(separator: ",", omittingEmptySubsequences: false)) }
@@ -87,7 +87,7 @@ package struct ConnectionString: Hashable, Sendable {
         }
     }
 
-    /// The same log-in at another server.
+    /// The same login at another server.
     package func leading(to host: String, port: Int?) -> ConnectionString {
         var other = self
         for name in ["hostaddr", "target_session_attrs"] { other.settings[name] = nil }
@@ -96,7 +96,7 @@ package struct ConnectionString: Hashable, Sendable {
         return other
     }
 
-    /// The same log-in to another database of the server.
+    /// The same login for another database of the server.
     package func using(database: String) -> ConnectionString {
         var other = self
         other.settings["dbname"] = database
@@ -115,11 +115,12 @@ package struct ConnectionString: Hashable, Sendable {
         "'" + value.backslashing("'\\") + "'"
     }
 
-    /// What libpq needs so that it looks up no names: it has no limit for that, and remembers nothing while a name server is silent.
+    /// The parameters that keep libpq from resolving names: its lookups have no timeout, and it has no cache for when a
+    /// name server is down.
     ///
     /// - Parameters:
-    ///   - limit: for each look-up.
-    ///   - resolver: looks them up.
+    ///   - limit: the timeout of each lookup.
+    ///   - resolver: resolves the names.
     /// - Returns: parameters that replace those of the string; none where it has addresses.
     /// - Throws: ``PostgresFailure/Kind/notAsked`` where no server has an address because the resolver does not answer.
     package func addresses(
@@ -138,7 +139,7 @@ package struct ConnectionString: Hashable, Sendable {
             } catch let failure as HostResolver.Failure where failure.isOurs {
                 silence = failure
             } catch {
-                // Of a name that does not exist, libpq tells in its own words.
+                // libpq reports a nonexistent name with its own message.
                 places.append((host, "", port))
             }
         }

@@ -9,7 +9,7 @@ final class PostgresConnection {
     private let connection: OpaquePointer
     /// When everything on this connection must have ended.
     var deadline: ContinuousClock.Instant
-    /// Whether the server's last message before the log-in succeeded was neither an error nor the end.
+    /// Whether the server's last message before the login succeeded was neither an error nor the end.
     private var hasAnswered = false
 
     /// - Parameters:
@@ -32,7 +32,7 @@ final class PostgresConnection {
         self.deadline = deadline
         // Notices would go to standard error.
         _ = PQsetNoticeReceiver(connection, { _, _ in }, nil)
-        // Only verbose messages have the SQLSTATE. It tells why a connection was refused, in any server language.
+        // Only verbose messages include the SQLSTATE, which identifies why a connection was refused, in any server locale.
         _ = PQsetErrorVerbosity(connection, PQERRORS_VERBOSE)
         try finishConnecting()
     }
@@ -42,7 +42,7 @@ final class PostgresConnection {
     /// Host and port, in the form in which a standby reports its source (`pg_stat_wal_receiver`).
     var address: String { "\(String(cString: PQhost(connection))):\(String(cString: PQport(connection)))" }
 
-    /// The password that the server has asked for, also where it comes from a file; `nil` where it has asked for none.
+    /// The password that the server has asked for, also where it comes from a file; `nil` if it has asked for none.
     var password: String? { PQconnectionUsedPassword(connection) == 1 ? String(cString: PQpass(connection)) : nil }
 
     /// Runs statements as one transaction, and reads all rows of their answers.
@@ -162,9 +162,10 @@ final class PostgresConnection {
 
     /// Runs statements as ``ask(_:)`` does, in a transaction that nothing but the server itself has shaped.
     ///
-    /// Roles and databases have settings of their own for new sessions (PostgreSQL 15, 20.1.3), and behind a pooler those of
-    /// others may be left. With them a server that is well looks read-only, too slow, or like a standby that cannot be asked:
-    /// there is no `serializable` there. Names are looked up in the catalog only, before tables and functions of the application.
+    /// Roles and databases have their own settings for new sessions (PostgreSQL 15, 20.1.3), and behind a pooler those
+    /// of other clients may be left over. They can make a healthy server appear read-only, too slow, or like a standby
+    /// that cannot be queried: standbys have no `serializable`. Names are resolved in the catalog only, ahead of the
+    /// application's tables and functions.
     ///
     /// - Parameters:
     ///   - statements: what can be part of a transaction.

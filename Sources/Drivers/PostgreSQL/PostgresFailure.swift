@@ -43,9 +43,9 @@ package struct PostgresFailure: Error, Hashable, Sendable, CustomStringConvertib
         }
     }
 
-    /// Mistakes in the request (PostgreSQL 15, appendix A): an option or its value (0A, 22), the role, its password or
-    /// `pg_hba.conf` (28), an unknown database (3D, 57P04), rights and syntax (42). 53300 means that no connection is
-    /// left for the agent; applications may have theirs. Everything else means that the server is in trouble: it is
+    /// Errors in the request (PostgreSQL 15, appendix A): an option or its value (0A, 22), the role, its password or
+    /// `pg_hba.conf` (28), an unknown database (3D, 57P04), privileges and syntax (42). 53300 means that no connection
+    /// is left for the agent; applications may have theirs. Everything else means that the server is unhealthy: it is
     /// starting or stopping, or lacks memory or space.
     private static let statesOfAsking = ["0A", "22", "28", "3D", "42", "53300", "57P04"]
 
@@ -71,8 +71,8 @@ package struct PostgresFailure: Error, Hashable, Sendable, CustomStringConvertib
     private static let longest = 300
 }
 
-/// A parsed message of libpq about a connection. For each error of a server it contains `SEVERITY:  SQLSTATE: words`,
-/// and the place in the server's source (`PQERRORS_VERBOSE`).
+/// A parsed message of libpq about a connection. For each error of a server it contains `SEVERITY:  SQLSTATE: message`,
+/// and the location in the server's source (`PQERRORS_VERBOSE`).
 struct ServerAnswer {
     /// Without codes.
     let message: String

@@ -2,19 +2,19 @@ import Domain
 
 /// Promotes a standby (PostgreSQL 15, 27.2.2 and 9.27.4).
 ///
-/// A server that was no standby before the order cannot take another's place: it lacks the other's writes. A server
-/// that was ordered and is no standby any more is done, however often the order is repeated.
+/// A server that was not a standby before the request cannot replace another: it lacks the other's writes. A server
+/// that received the request and is no longer a standby is done, however often the request is repeated.
 package struct Promotion: Sendable {
     /// A server that is not a standby and has taken a write.
     package struct Outcome: Hashable, Sendable {
-        /// Where its log ends.
+        /// Where its WAL ends.
         package var position: LogPosition
         package var timeline: Int?
-        /// The log that it had received from its source; `nil` where it was not a standby.
+        /// The WAL that it had received from its source; `nil` if it was not a standby.
         package var received: LogPosition?
     }
 
-    /// What it must be before the order.
+    /// What it must be before the promotion is requested.
     package enum Subject: Hashable, Sendable {
         /// A standby.
         case standby
@@ -23,66 +23,66 @@ package struct Promotion: Sendable {
     }
 
     /// Why a standby does not apply what it has received.
-    package enum Trouble: Hashable, Sendable {
-        /// Its replay is paused: by a person, or because settings are lower than at its source.
+    package enum Obstacle: Hashable, Sendable {
+        /// Its replay is paused: by an operator, or because settings are lower than at its source.
         case paused
-        /// Its replay does not go on, as where sessions are in its way.
+        /// Its replay makes no progress, for example because sessions block it.
         case heldUp
         /// It does not answer.
         case silent
     }
 
-    /// Returns whether the server was started again, and so has forgotten its order.
-    package typealias Help = @Sendable (Trouble) async throws(PostgresFailure) -> Bool
+    /// Returns whether the server was restarted, and so has lost the promotion request.
+    package typealias Help = @Sendable (Obstacle) async throws(PostgresFailure) -> Bool
 
     private let subject: Subject
     private let place: String
     private let end: LogPosition?
     private let note: @Sendable () throws(PostgresFailure) -> Void
     private let help: Help?
-    private let tell: @Sendable (String) -> Void
+    private let report: @Sendable (String) -> Void
 
     /// - Parameters:
     ///   - subject: what the server must be; any other is refused.
     ///   - place: the connection string of the server.
-    ///   - end: the end of its source's log, where that is known: the order waits until the server has everything.
-    ///   - note: stores the order for later runs, and throws where it is no longer allowed. It is called before each
-    ///     order, also before a repeated one.
-    ///   - help: helps a standby that does not apply what it has received; `nil` where that is not possible.
-    ///   - tell: receives a line every few seconds that says what is being waited for.
+    ///   - end: the end of its source's WAL, if known: the request is delayed until the server has all of it.
+    ///   - note: stores the request for later runs, and throws if it is no longer allowed. It is called before each
+    ///     request, including repeated ones.
+    ///   - help: helps a standby that does not apply what it has received; `nil` if that is not possible.
+    ///   - report: receives a line every few seconds that says what is being waited for.
     package init(
         of subject: Subject = .standby,
         at place: String,
         after end: LogPosition? = nil,
         note: @escaping @Sendable () throws(PostgresFailure) -> Void,
         help: Help? = nil,
-        tell: @escaping @Sendable (String) -> Void
+        report: @escaping @Sendable (String) -> Void
     ) {
         self.subject = subject
         self.place = place
         self.end = end
         self.note = note
         self.help = help
-        self.tell = tell
+        self.report = report
     }
 
-    /// Runs until it is done. A caller that cannot wait so long ends the process. Nothing is half done then: the server
-    /// continues with its order by itself.
+    /// Runs until it is done. A caller that cannot wait that long ends the process. That leaves nothing half done: the
+    /// server completes a requested promotion by itself.
     ///
-    /// - Parameter wasOrdered: whether this promotion was ordered before.
+    /// - Parameter wasRequested: whether this promotion was requested before.
     /// - Returns: the state of the server afterwards.
     /// - Throws: failures that waiting does not fix.
-    package func run(wasOrdered: Bool) async throws(PostgresFailure) -> Outcome {
-        var isOrdered = wasOrdered
+    package func run(wasRequested: Bool) async throws(PostgresFailure) -> Outcome {
+        var isRequested = wasRequested
         var (received, replayed) = (LogPosition?.none, LogPosition?.none)
-        var orderedAt: ContinuousClock.Instant?
-        var toldAt: ContinuousClock.Instant?
+        var requestedAt: ContinuousClock.Instant?
+        var reportedAt: ContinuousClock.Instant?
         while true {
-            var news = "waiting for the server to take writes"
+            var status = "waiting for the server to take writes"
             do throws(PostgresFailure) {
-                switch try look() {
+                switch try probe() {
                 case .primary(let primary):
-                    guard isOrdered else { throw Self.noStandby }
+                    guard isRequested else { throw Self.noStandby }
                     try requireWrites()
                     return Outcome(position: primary.end, timeline: primary.timeline, received: received)
                 case .standby(let standby):
@@ -90,45 +90,45 @@ package struct Promotion: Sendable {
                     // After a restart it reads again what it has, and shows only how far that has come.
                     received = [received, standby.received].compactMap { $0 }.max()
                     if let end, received.map({ $0 < end }) ?? true {
-                        news = "waiting for the rest of the source's log, up to \(end)"
+                        status = "waiting for the rest of the source's log, up to \(end)"
                     } else if standby.isPaused, try await isRestarted(because: .paused) {
-                        orderedAt = nil
+                        requestedAt = nil
                     } else {
-                        if orderedAt != nil, standby.isStuck(at: replayed) { _ = try await help?(.heldUp) }
+                        if requestedAt != nil, standby.isStuck(at: replayed) { _ = try await help?(.heldUp) }
                         replayed = standby.replayed
-                        // The order also ends a pause of the replay.
-                        let hindrance = orderedAt == nil ? nil : standby.hindrance
-                        news = hindrance ?? standby.progress ?? news
-                        isOrdered = true
-                        try order(againAfter: &orderedAt, Self.introduction(received))
+                        // The request also resumes a paused replay.
+                        let hindrance = requestedAt == nil ? nil : standby.hindrance
+                        status = hindrance ?? standby.progress ?? status
+                        isRequested = true
+                        try requestPromotion(againAfter: &requestedAt, Self.introduction(received))
                     }
                 case .fenced(let fenced):
                     guard subject == .fenced else { throw fenced.refusal }
-                    isOrdered = true
-                    try order(againAfter: &orderedAt, "removing the fence of \(fenced.reason)")
+                    isRequested = true
+                    try requestPromotion(againAfter: &requestedAt, "removing the fence of \(fenced.reason)")
                 }
             } catch {
                 guard error.mayPass else { throw error }
-                news = "waiting for the server: \(error.message)"
-                if error.kind == .unreachable, Self.isTime(since: toldAt, for: Self.betweenLines),
+                status = "waiting for the server: \(error.message)"
+                if error.kind == .unreachable, Self.isTime(since: reportedAt, for: Self.reportInterval),
                     try await isRestarted(because: .silent)
                 {
-                    orderedAt = nil
+                    requestedAt = nil
                 }
             }
-            if Self.isTime(since: toldAt, for: Self.betweenLines) {
-                tell(news)
-                toldAt = .now
+            if Self.isTime(since: reportedAt, for: Self.reportInterval) {
+                report(status)
+                reportedAt = .now
             }
-            try? await Task.sleep(for: Self.betweenLooks)
+            try? await Task.sleep(for: Self.probeInterval)
         }
     }
 
     /// A server that would shut down when it is promoted is restarted first.
-    private func isRestarted(because trouble: Trouble) async throws(PostgresFailure) -> Bool {
+    private func isRestarted(because obstacle: Obstacle) async throws(PostgresFailure) -> Bool {
         guard subject == .standby, let help else { return false }
         try note()
-        return try await help(trouble)
+        return try await help(obstacle)
     }
 
     /// The result of an earlier run: `nil` if the server is still a standby. Otherwise it takes a write, like that of
@@ -136,33 +136,33 @@ package struct Promotion: Sendable {
     ///
     /// - Throws: why that is unknown.
     package func outcome() throws(PostgresFailure) -> Outcome? {
-        guard case .primary(let primary) = try look() else { return nil }
+        guard case .primary(let primary) = try probe() else { return nil }
         try requireWrites()
         return Outcome(position: primary.end, timeline: primary.timeline)
     }
 
-    private func look() throws(PostgresFailure) -> ReplicationState {
+    private func probe() throws(PostgresFailure) -> ReplicationState {
         try ReplicationState(of: place, within: Self.patience)
     }
 
-    /// A server that was restarted has forgotten its order.
-    private func order(
+    /// A restarted server has lost the request.
+    private func requestPromotion(
         againAfter last: inout ContinuousClock.Instant?,
         _ introduction: String
     ) throws(PostgresFailure) {
-        guard Self.isTime(since: last, for: Self.betweenOrders) else { return }
+        guard Self.isTime(since: last, for: Self.requestInterval) else { return }
         try note()
-        if last == nil { tell(introduction) }
+        if last == nil { report(introduction) }
         last = .now
-        try order()
+        try requestPromotion()
     }
 
-    /// The server stops receiving at once, and takes writes when it has applied everything that it has.
-    private func order() throws(PostgresFailure) {
+    /// The server stops receiving at once, and accepts writes when it has applied everything that it has.
+    private func requestPromotion() throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + Self.patience)
         do throws(PostgresFailure) { _ = try connection.askPlainly("SELECT pg_promote(wait => false)") } catch {
             switch error.kind {
-            // It was promoted since the last look.
+            // It was promoted since the last probe.
             case .refused(state: Self.notInPrerequisiteState): return
             case .refused(state: Self.insufficientPrivilege):
                 throw PostgresFailure(error.kind, ReplicationState.Standby.missingRight)
@@ -203,11 +203,11 @@ package struct Promotion: Sendable {
         )
     }
 
-    /// How long one look may take.
+    /// How long one probe may take.
     private static var patience: Duration { .seconds(10) }
-    private static var betweenOrders: Duration { .seconds(10) }
-    private static var betweenLines: Duration { .seconds(2) }
-    private static var betweenLooks: Duration { .milliseconds(100) }
+    private static var requestInterval: Duration { .seconds(10) }
+    private static var reportInterval: Duration { .seconds(2) }
+    private static var probeInterval: Duration { .milliseconds(100) }
     private static var notInPrerequisiteState: String { "55000" }
     private static var insufficientPrivilege: String { "42501" }
 }
@@ -239,7 +239,7 @@ extension ReplicationState.Standby {
     }
 }
 
-/// What can keep a standby from applying the log that it has received.
+/// What can keep a standby from applying the WAL that it has received.
 package struct ReplayObstacles: Hashable, Sendable {
     /// The sessions that its replay waits for, by the process ids that the server knows.
     package let sessions: [Int32]
@@ -248,7 +248,7 @@ package struct ReplayObstacles: Hashable, Sendable {
 
     /// - Parameters:
     ///   - place: the connection string.
-    ///   - limit: how long the whole look may take.
+    ///   - limit: how long the whole probe may take.
     /// - Throws: why they are unknown.
     package init(of place: String, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + limit)

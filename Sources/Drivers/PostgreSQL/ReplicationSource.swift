@@ -1,8 +1,8 @@
 import Domain
 
-/// A server that takes writes, as seen by a server that will follow it.
+/// A server that accepts writes, as seen by a server that will follow it.
 package struct ReplicationSource: Sendable {
-    /// Where its log ends.
+    /// Where its WAL ends.
     package let end: LogPosition
     package let timeline: Int
     /// The identifier that all copies of one cluster share (PostgreSQL 15, 9.27.8, `system_identifier`).
@@ -15,14 +15,14 @@ package struct ReplicationSource: Sendable {
     package let address: String
     /// When it was started: a server that is reached by two names is still one.
     private let start: String?
-    /// Its own connection string, without other servers that take writes.
+    /// Its own connection string, without other servers that accept writes.
     package var place: ConnectionString
     /// The password with which this process has logged in, which may come from a file.
     package let password: String?
 
     /// - Parameters:
     ///   - place: the connection string.
-    ///   - limit: how long the look may take.
+    ///   - limit: how long the probe may take.
     /// - Throws: why it cannot be followed.
     package init(at place: ConnectionString, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place.text, until: .now + limit)
@@ -43,12 +43,12 @@ package struct ReplicationSource: Sendable {
         self.timeline = timeline
     }
 
-    /// The server that takes writes among those that a connection string names. An old one that is not fenced yet may
+    /// The server that accepts writes among those that a connection string names. An old one that is not fenced yet may
     /// do so too, so the latest timeline counts.
     ///
     /// - Parameters:
     ///   - place: the connection string.
-    ///   - limit: how long looking at all of them may take.
+    ///   - limit: how long probing all of them may take.
     /// - Returns: the server.
     /// - Throws: why none of them can be followed. One reason is that two were promoted independently in the same
     ///   server's place.
@@ -77,7 +77,7 @@ package struct ReplicationSource: Sendable {
             throw PostgresFailure(.unfit, message)
         }
         if let newest { return newest }
-        // One of several standbys may be about to take writes.
+        // One of several standbys may be about to accept writes.
         guard servers.count == 1, let failure = failures.first else {
             let reasons = failures.map(\.message).joined(separator: "; ")
             throw PostgresFailure(.unreachable, "none of its servers takes writes: \(reasons)")
@@ -108,15 +108,15 @@ package struct ReplicationSource: Sendable {
         return try connection.askPlainly(question).compactMap { $0.text("name") }
     }
 
-    /// Whether a standby whose log ends there can get the rest from it, now or when the source has come so far.
+    /// Whether a standby whose WAL ends there can get the rest from it, now or when the source has come so far.
     ///
     /// - Throws: why that is unknown.
-    package func hasLog(from end: LogPosition, within limit: Duration) throws(PostgresFailure) -> Bool {
+    package func hasWAL(from end: LogPosition, within limit: Duration) throws(PostgresFailure) -> Bool {
         let connection = try PostgresConnection(place.text, until: .now + limit)
-        return try connection.askPlainly(Self.question(forLogAfter: end)).first?.flag("has") ?? false
+        return try connection.askPlainly(Self.question(forWALAfter: end)).first?.flag("has") ?? false
     }
 
-    /// The contents of its log at that place, in hexadecimal digits; `nil` where the segment is gone.
+    /// The contents of its WAL at that position, in hexadecimal; `nil` if the segment is gone.
     package func log(
         in segment: String,
         at offset: UInt64,
@@ -163,7 +163,7 @@ package struct ReplicationSource: Sendable {
 
     /// On any timeline, because a standby may be on an earlier one. A position at the very end of a segment has that
     /// segment's name, but the next one is needed.
-    private static func question(forLogAfter end: LogPosition) -> String {
+    private static func question(forWALAfter end: LogPosition) -> String {
         """
         SELECT pg_current_wal_flush_lsn() < '\(end)' OR EXISTS (SELECT FROM pg_ls_dir('pg_wal', true, false) AS name
             WHERE length(name) = 24 AND right(name, 16) = right(pg_walfile_name('\(end)'::pg_lsn + 1), 16)) AS has
@@ -182,9 +182,9 @@ package struct ReplicationSource: Sendable {
 extension ReplicationSource {
     /// How much the files take.
     package struct Sizes: Hashable, Sendable {
-        /// In the data directory, without the log.
+        /// In the data directory, without the WAL.
         package var data: Int64 = 0
-        /// The log of its own timeline.
+        /// The WAL of its own timeline.
         package var log: Int64 = 0
         /// By their directories.
         package var tablespaces: [String: Int64] = [:]

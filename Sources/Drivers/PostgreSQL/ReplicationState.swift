@@ -1,6 +1,6 @@
 import Domain
 
-/// A PostgreSQL server's part in replication, as one look from its own host finds it.
+/// A PostgreSQL server's replication role and state, from one probe on its own host.
 package enum ReplicationState: Hashable, Sendable {
     case primary(Primary)
     case standby(Standby)
@@ -10,7 +10,7 @@ package enum ReplicationState: Hashable, Sendable {
     package struct Primary: Hashable, Sendable {
         package var end: LogPosition
         package var timeline: Int?
-        /// Where it left its source's timeline; `nil` where it was restarted since, or was never a standby.
+        /// Where it left its source's timeline; `nil` if it was restarted since, or was never a standby.
         package var fork: LogPosition?
         /// How many standbys stream from it.
         package var standbys: Int
@@ -22,7 +22,7 @@ package enum ReplicationState: Hashable, Sendable {
         package var slots: [Slot]
     }
 
-    /// The log that a server keeps for a reader: a standby, or a reader of changes.
+    /// The WAL that a server retains for a consumer: a standby, or a logical decoding client.
     package struct Slot: Hashable, Sendable {
         package var name: String
         /// It is for a reader of changes.
@@ -30,17 +30,17 @@ package enum ReplicationState: Hashable, Sendable {
         package var isActive: Bool
         /// Whether standbys have a copy of it, or this is one (PostgreSQL 17, 49.2.3).
         package var isCopied: Bool
-        /// Its log was removed: its reader has missed changes.
+        /// Its WAL was removed: its reader has missed changes.
         package var isLost: Bool
         package var retainedBytes: UInt64
-        /// How much more log may be written before it is removed under the reader; `nil` without such a limit.
+        /// How much more WAL may be written before it is removed under the reader; `nil` without such a limit.
         package var bytesLeft: UInt64?
     }
 
     package struct Standby: Hashable, Sendable {
         /// Everything up to here was received, and survives a crash.
         package var received: LogPosition?
-        /// Whether it has asked its source for log since its start; before that it applies what it has.
+        /// Whether it has asked its source for WAL since its start; before that it applies what it has.
         package var hasAsked: Bool
         package var replayed: LogPosition?
         /// The time since the source committed the last replayed transaction, by the clocks of both.
@@ -49,7 +49,7 @@ package enum ReplicationState: Hashable, Sendable {
         package var timeline: Int?
         /// The identifier that all copies of one cluster share.
         package var system: String?
-        /// `nil` where nothing is received, or the role may not read statistics.
+        /// `nil` if nothing is received, or the role may not read statistics.
         package var receiver: Receiver?
         /// Whether it is connected to its source.
         package var isReceiving: Bool
@@ -83,7 +83,7 @@ package enum ReplicationState: Hashable, Sendable {
         package var source: String
         package var slot: String?
         package var timeline: Int?
-        /// Where the source's log ended, by the source's last message.
+        /// Where the source's WAL ended, by the source's last message.
         package var sourceEnd: LogPosition?
         /// The time since that message.
         package var heardAgo: Duration?
@@ -115,7 +115,7 @@ package enum ReplicationState: Hashable, Sendable {
         }
     }
 
-    /// What it is now, for people.
+    /// Its current role, for display.
     package var role: String {
         switch self {
         case .primary: "it takes writes, and follows no other server"
@@ -128,7 +128,7 @@ package enum ReplicationState: Hashable, Sendable {
 
     /// - Parameters:
     ///   - place: the connection string.
-    ///   - limit: how long the whole look may take.
+    ///   - limit: how long the whole probe may take.
     /// - Throws: why its state is unknown.
     package init(of place: String, within limit: Duration) throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + limit)
@@ -220,7 +220,7 @@ extension ReplicationState.Standby {
 }
 
 extension ReplicationState.Standby {
-    /// Why it cannot take over, and how to fix that; `nil` where no reason is known.
+    /// Why it cannot take over, and how to fix that; `nil` if no reason is known.
     package var hindrance: String? {
         if isPaused {
             return """

@@ -2,9 +2,9 @@ import Domain
 
 /// A server that was restored for a test, on a socket of its own.
 package struct RestoredServer: Sendable {
-    /// What was restored from its log.
+    /// What was restored from its WAL.
     package struct Replay: Hashable, Sendable {
-        /// The time of the last transaction from the log; `nil` if there was none.
+        /// The time of the last transaction from the WAL; `nil` if there was none.
         package var lastCommit: Timestamp?
         package var end: LogPosition?
     }
@@ -76,7 +76,7 @@ extension PostgresConnection {
 }
 
 extension String {
-    /// As people end a statement.
+    /// Operators often end a statement this way.
     fileprivate var trimmingSemicolon: Substring {
         self[..<(lastIndex { !$0.isWhitespace && $0 != ";" }.map(index(after:)) ?? startIndex)]
     }

@@ -36,7 +36,7 @@ package struct ClientSession: Hashable, Sendable {
 
 /// Who is connected to a server, and what else the agent needs to verify its fence.
 package struct ServerActivity: Hashable, Sendable {
-    /// Without those of agents; `nil` where the role may not see other roles' sessions.
+    /// Without those of agents; `nil` if the role may not see other roles' sessions.
     package var sessions: [ClientSession]?
     /// How far its WAL is on disk; `nil` on a standby.
     package var flushed: LogPosition?

@@ -1,16 +1,16 @@
 import Domain
 
-/// The state of a PostgreSQL server, as one look from its own host finds it.
+/// The state of a PostgreSQL server, from one probe on its own host.
 package struct ServerState: Hashable, Sendable {
     /// It follows another server.
     package var isStandby: Bool
-    /// It takes no writes although it is not a standby.
+    /// It accepts no writes although it is not a standby.
     package var isReadOnly: Bool
     /// New sessions of the database that was asked are read-only, unless their role has another setting.
     package var isDatabaseReadOnly: Bool
-    /// The server that it follows; `nil` where it receives nothing, or the role may not read statistics.
+    /// The server that it follows; `nil` if it receives nothing, or the role may not read statistics.
     package var source: String?
-    /// Its data directory, on its own host; `nil` where the role may not read it.
+    /// Its data directory, on its own host; `nil` if the role may not read it.
     package var data: String?
     /// Why it is kept from taking writes, where it was fenced.
     package var fence: String?
@@ -23,19 +23,19 @@ package struct ServerState: Hashable, Sendable {
     package var connecting: Duration
     /// How long a write took until it was safe on this server, where one was made.
     package var writing: Duration?
-    /// Whether its files can grow; `nil` where that was not tried (``growsFiles(at:within:)``).
-    package var hasRoom: Bool?
+    /// Whether its files can grow; `nil` if that was not tried (``growsFiles(at:within:)``).
+    package var hasDiskSpace: Bool?
     /// How many commits wait for a synchronous standby.
     package var waitingCommits: Int?
     /// How long the first of them has waited.
     package var longestWait: Duration?
 
-    /// Looks, and makes a write where that is wanted and possible.
+    /// Probes the server, with a test write if that is requested and possible.
     ///
     /// The write is a message in the write-ahead log that nothing reads (PostgreSQL 15, 9.27.6). It needs no table and
-    /// no rights, and shows standbys where the log of an idle server ends. It does not wait for synchronous standbys:
-    /// no timeout of the server ends such a wait, and repeated looks would use up all connections. The waiting commits
-    /// are counted instead.
+    /// no privileges, and shows standbys where the WAL of an idle server ends. It does not wait for synchronous
+    /// standbys: no timeout of the server ends such a wait, and repeated probes would use up all connections. The
+    /// waiting commits are counted instead.
     ///
     /// - Parameters:
     ///   - place: the connection string.
@@ -68,7 +68,7 @@ package struct ServerState: Hashable, Sendable {
         writing = .now - began
     }
 
-    /// The server's data directory, on its own host; `nil` where the role may not read it (PostgreSQL 15, `pg_read_all_settings`).
+    /// The server's data directory, on its own host; `nil` if the role may not read it (PostgreSQL 15, `pg_read_all_settings`).
     package static func dataDirectory(of place: String, within limit: Duration) throws(PostgresFailure) -> String? {
         try answer(to: questionForData, by: place, within: limit)
     }
@@ -78,7 +78,7 @@ package struct ServerState: Hashable, Sendable {
         try answer(to: "SELECT system_identifier FROM pg_control_system()", by: place, within: limit)
     }
 
-    /// Whether its files can grow, as for an order. The message of a look fits into a segment of the log that is there already.
+    /// Whether its files can grow, as a customer's write needs. A probe's message fits into a WAL segment that already exists.
     ///
     /// A sort that is larger than its memory goes into a file, which vanishes with it. It needs no table and no rights.
     ///
@@ -106,7 +106,7 @@ package struct ServerState: Hashable, Sendable {
         try answer(to: "SELECT extract(epoch FROM pg_postmaster_start_time())", by: place, within: limit)
     }
 
-    /// Whether it receives the log of another server just now.
+    /// Whether it is currently receiving WAL from another server.
     package static func isFollowing(at place: String, within limit: Duration) throws(PostgresFailure) -> Bool {
         try answer(to: "SELECT pid FROM pg_stat_wal_receiver", by: place, within: limit) != nil
     }

@@ -2,11 +2,11 @@ import Domain
 
 /// Why a standby gets nothing from its source, as another process of its host finds it out by the same way.
 package struct StoppedStream: Hashable, Sendable {
-    /// One line; `nil` where nothing is found.
+    /// One line; `nil` if nothing is found.
     package let cause: String?
 
-    /// Tries the standby's own connection to its source, if it has heard nothing for some seconds. It is `nil` where the server streams, is no
-    /// standby, takes its log from an archive only, or cannot be asked.
+    /// Tries the standby's own connection to its source, if it has heard nothing for some seconds. It is `nil` if the
+    /// server streams, is not a standby, takes its WAL from an archive only, or cannot be asked.
     ///
     /// - Parameters:
     ///   - place: the connection string of the standby.

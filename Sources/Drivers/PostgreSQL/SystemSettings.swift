@@ -9,7 +9,7 @@ package struct SystemSettings: Hashable, Sendable {
 
     package var text: String { lines.map { $0 + "\n" }.joined() }
 
-    /// Why the server takes no writes; `nil` where it was not fenced.
+    /// Why the server accepts no writes; `nil` if it was not fenced.
     package var fence: String? { lines.last { Self.name(of: $0) == Self.mark }.map { Self.value(of: $0) } }
 
     /// Whether it was a standby when it was fenced, and so has no writes of its own.
@@ -83,7 +83,7 @@ package struct SystemSettings: Hashable, Sendable {
     private static let standbyName = "holdfast.was_standby"
     private static let standbyMark = line(standbyName, "on")
 
-    /// Columns for a query: why the server takes no writes, NULL where it may or follows another; and whether it was a
+    /// Columns for a query: why the server accepts no writes, NULL where it may or follows another; and whether it was a
     /// standby before, or NULL.
     static let question = """
         CASE WHEN pg_is_in_recovery() AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)

@@ -5,13 +5,13 @@ import Domain
 /// The permission is the value of a sequence, of which no transaction sees an old state. It ends by the server's own clock, and when
 /// the server starts again: a standby that was promoted and a copy that was restored have none.
 package final class TableFence: Sendable {
-    /// What the server says of an order.
+    /// The server's response to a command.
     package struct Answer: Hashable, Sendable {
         package enum Result: Hashable, Sendable {
             case done
             /// The holder of the permission was closed before.
             case refused
-            /// The server takes no writes at all, such as a standby.
+            /// The server accepts no writes at all, such as a standby.
             case isReadOnly
         }
 
@@ -20,7 +20,7 @@ package final class TableFence: Sendable {
         package var clock: Int64
         /// Which server answered, by its start: the same name may lead to another one later.
         package var server: Int64
-        /// Whether writes were permitted just before the order.
+        /// Whether writes were permitted just before the command.
         package var wasPermitted: Bool
     }
 
@@ -52,10 +52,10 @@ package final class TableFence: Sendable {
             !row.flag("standby"), row.text("server") != "\(server)"
         else { return nil }
         defer { connection.drop() }
-        let closing = Self.order("close(\(holder))")
+        let closing = Self.command("close(\(holder))")
         // A broken connection is made again, and must not close the new server.
-        let order = "CASE WHEN holdfast.server() = \(server) THEN \(closing) END"
-        let answer = try? answer(to: order, committing: "local", within: limit)
+        let statement = "CASE WHEN holdfast.server() = \(server) THEN \(closing) END"
+        let answer = try? answer(to: statement, committing: "local", within: limit)
         return answer?.server == server ? .closedOldServer : .leftOldServer
     }
 
@@ -74,16 +74,17 @@ package final class TableFence: Sendable {
     /// Permits writes until the server's clock has passed a time, in milliseconds since 1970.
     package func permit(_ holder: Int64, until end: Int64, within limit: Duration) throws(PostgresFailure) -> Answer {
         // What a crash loses would only have permitted more.
-        try answer(to: Self.order("permit(\(holder), \(end))"), committing: "off", within: limit)
+        try answer(to: Self.command("permit(\(holder), \(end))"), committing: "off", within: limit)
     }
 
     /// Ends the permission of a holder for good, and waits for the writes that were being committed under it.
     package func close(_ holder: Int64, within limit: Duration) throws(PostgresFailure) -> Answer {
         // No standby is needed to end writes here.
-        try answer(to: Self.order("close(\(holder))"), committing: "local", within: limit)
+        try answer(to: Self.command("close(\(holder))"), committing: "local", within: limit)
     }
 
-    /// Where the log of a server ends whose fence is closed, with every commit that it has confirmed; `nil` while writes are permitted.
+    /// The end of the WAL of a server whose fence is closed, including every commit that it has acknowledged; `nil`
+    /// while writes are permitted.
     ///
     /// - Throws: ``PostgresFailure/missesFence`` is true of the error where the fence is not installed.
     package static func endOfWrites(at place: String, within limit: Duration) throws(PostgresFailure) -> LogPosition? {
@@ -99,7 +100,7 @@ package final class TableFence: Sendable {
     }
 
     /// NULL where nothing can be written.
-    private static func order(_ call: String) -> String {
+    private static func command(_ call: String) -> String {
         "CASE WHEN current_setting('transaction_read_only')::boolean THEN NULL ELSE holdfast.\(call) END"
     }
 
@@ -148,6 +149,6 @@ extension PostgresFailure {
         }
     }
 
-    /// Whether the server answers, but not in the time that it had: something there is in the way.
+    /// Whether the server responds, but not within its timeout: something there blocks it.
     package var isHeldUp: Bool { kind == .refused(state: "57014") }
 }

@@ -2,15 +2,15 @@ import Domain
 
 /// The SQL of the fence.
 ///
-/// Each transaction that writes is asked one question: does its region hold the lease *when it commits*? The first statement that writes
-/// puts the question into `holdfast.writing`, whose deferred trigger answers it, and notes that in `holdfast.lease`. A rollback to a
-/// savepoint undoes both. The application's own tables have no deferred triggers of the fence, which would be in the way of changing
-/// them in the same transaction.
+/// Each transaction that writes is asked one question: does its region hold the lease *when it commits*? The first
+/// statement that writes puts the question into `holdfast.writing`, whose deferred trigger answers it, and notes that
+/// in `holdfast.lease`. A rollback to a savepoint undoes both. The application's own tables have no deferred triggers
+/// of the fence, which would prevent altering them in the same transaction.
 ///
-/// Deferred triggers run at the commit, but also whenever somebody says `SET CONSTRAINTS … IMMEDIATE`. So the first answer is to ask again,
-/// deferred. Only the commit still runs what is deferred meanwhile, in the same run as the trigger that has deferred it. Such a run has one
-/// snapshot, from its beginning. So a question that is not in the snapshot of the run that comes to it was put during that run: it is the
-/// commit, and nothing else is left to run.
+/// Deferred triggers run at the commit, but also whenever a client runs `SET CONSTRAINTS … IMMEDIATE`. So the first
+/// answer is to ask again, deferred. Only the commit still runs what is deferred meanwhile, in the same run as the
+/// trigger that has deferred it. Such a run has one snapshot, from its beginning. So a question that is not in the
+/// snapshot of the run that comes to it was put during that run: it is the commit, and nothing else is left to run.
 enum TableFenceScript {
     /// Counts up with each change after which `fence install` should be run again. It stands in a function that each release replaces.
     static let version = 2
@@ -33,7 +33,7 @@ enum TableFenceScript {
         COMMENT ON SCHEMA holdfast IS \(quoted(application.rawValue));
         \(questions)
         \(answers(for: application))
-        \(orders)
+        \(commands)
         -- Databases may give PUBLIC no rights by default. The tables are for those who make dumps.
         REVOKE ALL ON ALL FUNCTIONS IN SCHEMA holdfast FROM PUBLIC;
         REVOKE ALL ON ALL TABLES IN SCHEMA holdfast FROM PUBLIC;
@@ -65,8 +65,9 @@ enum TableFenceScript {
 
     static func quoted(_ text: String) -> String { "'" + text.escaping(["'": "''"]) + "'" }
 
-    /// The permission is in sequences, of which no transaction sees an old state, and which publications do not have. The tables are
-    /// unlogged for the same reason. What a crash takes from `closed` is not missed: no order from before outlives it.
+    /// The permission is in sequences, of which no transaction sees an old state, and which publications do not have.
+    /// The tables are unlogged for the same reason. What a crash takes from `closed` is not missed: no command from
+    /// before outlives it.
     private static let storage = """
         CREATE SEQUENCE IF NOT EXISTS holdfast.lease_end;
         CREATE SEQUENCE IF NOT EXISTS holdfast.lease_server;
@@ -208,10 +209,10 @@ enum TableFenceScript {
         END $$;
         """
 
-    private static let orders = """
+    private static let commands = """
         CREATE OR REPLACE FUNCTION holdfast.permit(asker bigint, until bigint) RETURNS boolean LANGUAGE plpgsql \(asOwner) AS $$
         BEGIN
-            PERFORM pg_advisory_xact_lock(\(orderLock));
+            PERFORM pg_advisory_xact_lock(\(commandLock));
             IF EXISTS (SELECT FROM holdfast.closed WHERE holder = asker) THEN
                 RETURN false;
             END IF;
@@ -234,7 +235,7 @@ enum TableFenceScript {
 
         CREATE OR REPLACE FUNCTION holdfast.close(asker bigint) RETURNS boolean LANGUAGE plpgsql \(asOwner) AS $$
         BEGIN
-            PERFORM pg_advisory_xact_lock(\(orderLock));
+            PERFORM pg_advisory_xact_lock(\(commandLock));
             DELETE FROM holdfast.closed WHERE at < now() - interval '1 day';
             INSERT INTO holdfast.closed (holder) VALUES (asker) ON CONFLICT DO NOTHING;
             -- What another agent has permitted since stays. If this one was the last, the other permits it again with its next report.
@@ -257,9 +258,9 @@ enum TableFenceScript {
     /// Who writes needs no rights to the fence.
     private static let asOwner = "SECURITY DEFINER \(withOwnNames)"
     private static let withOwnNames = "SET search_path = pg_catalog, pg_temp"
-    /// Advisory locks of this fence ("hold" in ASCII): one that commits share, and one for orders of agents.
+    /// Advisory locks of this fence ("hold" in ASCII): one that commits share, and one for agents' commands.
     private static let lock = "1752132708, 1"
-    private static let orderLock = "1752132708, 2"
+    private static let commandLock = "1752132708, 2"
     private static let lockAgainstPreparing = "1752132708, 3"
     /// Has the permission until an agent gives the first one.
     private static let nobody = 1

@@ -14,17 +14,18 @@ package struct TableFenceSetup: Sendable {
         return (row?.text("role") ?? "", row?.text("database") ?? "")
     }
 
-    /// Installs it, completes it, or brings one of an earlier release up to date. Writes go on until an agent has given its first permission.
+    /// Installs it, completes it, or brings one of an earlier release up to date. Writes continue until an agent has
+    /// given its first permission.
     ///
     /// - Parameters:
     ///   - application: whose lease permits writes.
     ///   - role: the agents' role, which may give and end the permission.
-    ///   - tell: receives a line for each thing that people should know.
+    ///   - report: receives a line for each thing that the operator should know.
     /// - Throws: why nothing was installed.
     package func install(
         for application: ApplicationID,
         operatedBy role: String,
-        tell: (String) -> Void
+        report: (String) -> Void
     ) throws(PostgresFailure) {
         let connection = try PostgresConnection(place, until: .now + Self.longestInstallation)
         let present = try connection.ask(Self.obstacles).first
@@ -42,7 +43,7 @@ package struct TableFenceSetup: Sendable {
             )
         }
         if let publications = present?.text("publications") {
-            tell(
+            report(
                 "each subscriber of \(publications) that misses the table holdfast.closed gets no changes until you run there: "
                     + TableFenceScript.forSubscribers
             )
@@ -68,7 +69,7 @@ package struct TableFenceSetup: Sendable {
             // A role with more rights may have created it before. It calls the new function.
             let present = "SELECT FROM pg_event_trigger WHERE evtname = 'holdfast_new_tables'"
             if try connection.ask(present).isEmpty {
-                tell(
+                report(
                     "new tables are not covered by themselves, because this role may not create event triggers: "
                         + "run this command again after each change of the schema"
                 )
@@ -78,10 +79,10 @@ package struct TableFenceSetup: Sendable {
             let name = table.text("name") ?? ""
             do throws(PostgresFailure) {
                 // A table that a long transaction uses must not hold up the application meanwhile.
-                let order = "SELECT holdfast.guard(\(TableFenceScript.quoted(name)))"
-                _ = try connection.ask("\(TableFenceScript.start); \(order)")
+                let statement = "SELECT holdfast.guard(\(TableFenceScript.quoted(name)))"
+                _ = try connection.ask("\(TableFenceScript.start); \(statement)")
             } catch {
-                tell("\(name) is not covered: \(error.message); run this command again")
+                report("\(name) is not covered: \(error.message); run this command again")
             }
         }
     }
@@ -138,7 +139,7 @@ package struct TableFenceSetup: Sendable {
     /// What stands in the database.
     package struct Sight: Hashable, Sendable {
         package var database: String
-        /// Whose lease permits writes; `nil` where the fence is not installed.
+        /// Whose lease permits writes; `nil` if the fence is not installed.
         package var application: String?
         /// Whether it is as this release installs it.
         package var isCurrent = true
@@ -149,7 +150,7 @@ package struct TableFenceSetup: Sendable {
         package var tableCount: Int
         /// Whether new tables get it by themselves.
         package var coversNewTables = false
-        /// How long writes are permitted from now on; `nil` where they are refused.
+        /// How long writes are permitted from now on; `nil` if they are refused.
         package var permission: Duration?
         /// Whether the server prepares transactions, except those that the fence refuses.
         package var refusesPreparing = false
@@ -158,7 +159,7 @@ package struct TableFenceSetup: Sendable {
 
         package var isInstalled: Bool { application != nil }
 
-        /// Ordinary writes that it does not refuse, in words, with the command that helps.
+        /// Descriptions of ordinary writes that it does not refuse, each with the command that fixes it.
         package var uncoveredWrites: [String] {
             guard isInstalled else { return [] }
             return (isCurrent ? [] : ["an earlier release has installed it, and some commits get around it: \(again)"])
@@ -211,21 +212,21 @@ package struct TableFenceSetup: Sendable {
         func names(where isMeant: (PostgresRow) -> Bool) -> [String] {
             tables.filter(isMeant).compactMap { $0.text("name") }
         }
-        var sight = Sight(
+        var status = Sight(
             database: answer?.text("database") ?? "",
             application: answer?.text("application"),
             tablesWithout: names { !$0.flag("guarded") },
             tableCount: tables.count
         )
-        guard sight.isInstalled else { return sight }
-        sight.tablesWithGaps = names { $0.flag("guarded") && !$0.flag("always") }
+        guard status.isInstalled else { return status }
+        status.tablesWithGaps = names { $0.flag("guarded") && !$0.flag("always") }
         let state = try connection.ask(Self.state).first
-        sight.isCurrent = state?.flag("current") == true
-        sight.coversNewTables = state?.flag("covers_new") == true
-        sight.permission = state?.duration("rest")
-        sight.refusesPreparing = state?.flag("prepares") == true
-        sight.size = state?.number("size") ?? 0
-        return sight
+        status.isCurrent = state?.flag("current") == true
+        status.coversNewTables = state?.flag("covers_new") == true
+        status.permission = state?.duration("rest")
+        status.refusesPreparing = state?.flag("prepares") == true
+        status.size = state?.number("size") ?? 0
+        return status
     }
 
     /// Of the application: no temporary ones, none of extensions, none of the server.

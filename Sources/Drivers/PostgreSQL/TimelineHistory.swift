@@ -1,6 +1,6 @@
 import Domain
 
-/// The earlier timelines of a server's log, and where it left each (PostgreSQL 15, 26.3.5).
+/// The earlier timelines of a server's WAL, and where it left each (PostgreSQL 15, 26.3.5).
 package struct TimelineHistory: Hashable, Sendable {
     private let ends: [Int: LogPosition]
 
@@ -36,7 +36,7 @@ package struct TimelineHistory: Hashable, Sendable {
     /// Whether it includes the whole other history.
     package func begins(as other: TimelineHistory) -> Bool { other.ends.allSatisfy { ends[$0.key] == $0.value } }
 
-    /// Where that timeline was left for the next; `nil` if the log was never on it, or still is.
+    /// Where that timeline was left for the next; `nil` if the WAL was never on it, or still is.
     package func end(of timeline: Int) -> LogPosition? { ends[timeline] }
 }
 

@@ -22,8 +22,8 @@ extension DatabaseDefinition.Place {
 }
 
 extension TextFile {
-    /// The one value that people have saved in a file, such as a connection string; `nil` if it cannot be read, and then
-    /// `errno` says why.
+    /// The single value saved in a file, such as a connection string; `nil` if it cannot be read, and then `errno` says
+    /// why.
     package static func value(_ path: String) -> String? {
         bytes(path, atMost: longest).map { SavedValue.text(of: $0).trimmed }
     }

@@ -49,17 +49,20 @@ package struct SelfHostedPostgres: DatabaseDriver {
 
     /// The defects of the actions that work on the server itself.
     private func serverDefects() async -> [DatabaseAction: String] {
-        guard let server = definition.server, let text = try? definition.place.connectionString(of: name, in: environment)
+        guard let server = definition.server,
+            let text = try? definition.place.connectionString(of: name, in: environment)
         else { return [:] }
         let mistake = await DedicatedThread.run { server.mistakenData(of: text, named: name) }
-        let trouble = mistake == nil ? await server.troubleWithSource(of: name, at: text, in: environment) : nil
-        guard let (defect, concerned) = mistake.map({ ($0, [.fence, .unfence, .rejoin, .follow]) }) ?? trouble?.defect
+        let fault = mistake == nil ? await server.sourceFault(of: name, at: text, in: environment) : nil
+        guard let (defect, concerned) = mistake.map({ ($0, [.fence, .unfence, .rejoin, .follow]) }) ?? fault?.defect
         else { return [:] }
         return Dictionary(uniqueKeysWithValues: definition.actions.filter(concerned.contains).map { ($0, defect) })
     }
 
     private func lacksRightToPromote() async -> Bool {
-        guard definition.hasPlace, let text = try? definition.place.connectionString(of: name, in: environment) else { return false }
+        guard definition.hasPlace, let text = try? definition.place.connectionString(of: name, in: environment) else {
+            return false
+        }
         let state = await DedicatedThread.run { () -> ReplicationState? in
             try? ReplicationState(of: text, within: .seconds(10))
         }
@@ -69,7 +72,9 @@ package struct SelfHostedPostgres: DatabaseDriver {
 
     // MARK: Steps
 
-    package func work(_ operation: DatabaseOperation, for request: DatabaseRequest) throws(PortError) -> any DatabaseWork {
+    package func work(_ operation: DatabaseOperation, for request: DatabaseRequest) throws(PortError)
+        -> any DatabaseWork
+    {
         switch operation {
         case .promote(let end):
             try DatabasePromotion(
@@ -83,7 +88,8 @@ package struct SelfHostedPostgres: DatabaseDriver {
             )
         case .fence(let stops): DatabaseFence(try serverOperation(for: request), stops: stops)
         case .unfence(let isAlone): DatabaseUnfence(try serverOperation(for: request), isAlone: isAlone)
-        case .rejoin(let answer): RejoinWork(rejoin: try DatabaseRejoin(try serverOperation(for: request), keeping: answer))
+        case .rejoin(let answer):
+            RejoinWork(rejoin: try DatabaseRejoin(try serverOperation(for: request), keeping: answer))
         case .follow: try DatabaseFollow(try serverOperation(for: request))
         }
     }

@@ -180,7 +180,7 @@ struct RDSBackupTest: Sendable {
 
     // MARK: The instance of the test
 
-    /// The instance that a test has made, if it is there. One without the tag of a test is somebody else's.
+    /// The instance that a test has created, if it exists. One without a test's tag is not Holdfast's.
     private func found() async throws(AWSFailure) -> RDSInstance.State? {
         guard let found = try await client.states().first(where: { $0.name == client.instance.name }) else {
             return nil

@@ -114,7 +114,7 @@ extension RDSBackupDefinition {
     fileprivate var names: [String] { [name] + (copiesOf.map { [$0.lowercased()] } ?? []) }
 
     /// - Parameter backup: their name in agent.yaml.
-    /// - Returns: how a test logs in to what it restores; `nil` where it asks nothing.
+    /// - Returns: how a test logs in to what it restores; `nil` if it asks nothing.
     /// - Throws: ``PortError/Code/rejected`` for a file that cannot be used.
     func login(of backup: BackupName) throws(PortError) -> ConnectionString? {
         guard let file = dsnFile else { return nil }

@@ -90,7 +90,7 @@ struct RDSChecks: Sendable {
     private static let minute = Duration.seconds(60)
 }
 
-/// Which instances take writes in one zone only, as RDS has told in the last minutes.
+/// Which primaries are in a single availability zone, as RDS reported in the last few minutes.
 private final class KnownZones: Sendable {
     private let known = Mutex<[String: (isInOne: Bool, until: Instant)]>([:])
 

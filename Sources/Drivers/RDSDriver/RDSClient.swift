@@ -4,7 +4,7 @@ import AgentFile
 import HTTP
 
 extension DatabaseDefinition.RDS {
-    /// Asks about the instance that takes the place of this one after a move; `nil` where agent.yaml names none.
+    /// Asks about the instance that takes the place of this one after a move; `nil` if agent.yaml names none.
     var sourceClient: RDSClient? {
         guard let source = own.source else { return nil }
         return RDSClient(source.instance, at: shared.leading(to: source), over: WebClient())
@@ -73,7 +73,7 @@ struct RDSClient: Sendable {
     private static let mostPages = 40
 }
 
-/// Waits for Amazon RDS, which takes seconds for some changes and hours for others. It looks more seldom while nothing changes.
+/// Waits for Amazon RDS, which takes seconds for some changes and hours for others. It polls less often while nothing changes.
 struct RDSWait {
     let print: @Sendable (String) -> Void
     private var last = ""
@@ -81,11 +81,11 @@ struct RDSWait {
 
     init(print: @escaping @Sendable (String) -> Void) { self.print = print }
 
-    /// - Parameter news: what is waited for.
-    mutating func pause(_ news: String) async {
-        pause = news == last ? min(pause * 2, Self.longest) : Self.shortest
-        last = news
-        print(news)
+    /// - Parameter status: what is waited for.
+    mutating func pause(_ status: String) async {
+        pause = status == last ? min(pause * 2, Self.longest) : Self.shortest
+        last = status
+        print(status)
         try? await Task.sleep(for: pause)
     }
 

@@ -7,8 +7,9 @@ import Host
 import Ports
 import PostgreSQL
 
-/// `postgres.fence` of an instance of Amazon RDS, which no agent can stop. The fence in its tables has ended its writes before the epoch
-/// moved (rule S1). This makes sure of that, and tells where its log ends, so that the replica can wait for all of it.
+/// `postgres.fence` of an instance of Amazon RDS, which no agent can stop. The fence in its tables has ended its writes
+/// before the epoch moved (rule S1). This verifies that, and prints where its WAL ends, so that the replica can wait
+/// for all of it.
 struct RDSFence: DatabaseWork, Sendable {
     private let place: String
     private let print: @Sendable (String) -> Void
@@ -16,7 +17,7 @@ struct RDSFence: DatabaseWork, Sendable {
     /// - Parameters:
     ///   - database: the database.
     ///   - name: its name in agent.yaml.
-    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - origin: on whose behalf; `nil` if an operator runs it manually.
     ///   - environment: the variables of the agent.
     ///   - print: prints a line.
     /// - Throws: ``PortError/Code/rejected`` for a runbook that moves nothing: its region holds the lease, and would permit writes again.
@@ -38,11 +39,11 @@ struct RDSFence: DatabaseWork, Sendable {
         if origin == nil { print("this only looks: writes begin again if its region gets a lease") }
     }
 
-    /// - Throws: why it may still take writes.
+    /// - Throws: why it may still accept writes.
     func run() async throws(PortError) {
         var pace = Pace()
         while true {
-            switch await Self.look(at: place) {
+            switch await Self.endOfWrites(at: place) {
             case .success(let end?):
                 print("::output lsn=\(end)")
                 return print("no longer takes writes")
@@ -59,16 +60,16 @@ struct RDSFence: DatabaseWork, Sendable {
         }
     }
 
-    /// It changes nothing, so another try is as good as a look.
+    /// It changes nothing, so running it again is as good as inspecting it.
     func isDone() -> Bool? { false }
 
     /// Why it would fail in a move; `nil` also where that is unknown.
     static func defect(at place: String) async -> String? {
-        guard case .failure(let failure) = await look(at: place), failure.missesFence else { return nil }
+        guard case .failure(let failure) = await endOfWrites(at: place), failure.missesFence else { return nil }
         return reason(of: failure)
     }
 
-    private static func look(at place: String) async -> Result<LogPosition?, PostgresFailure> {
+    private static func endOfWrites(at place: String) async -> Result<LogPosition?, PostgresFailure> {
         await DedicatedThread.run { () -> Result<LogPosition?, PostgresFailure> in
             Result { () throws(PostgresFailure) in try TableFence.endOfWrites(at: place, within: .seconds(10)) }
         }

@@ -90,7 +90,9 @@ package struct RDSPostgres: DatabaseDriver {
 
     // MARK: Steps
 
-    package func work(_ operation: DatabaseOperation, for request: DatabaseRequest) throws(PortError) -> any DatabaseWork {
+    package func work(_ operation: DatabaseOperation, for request: DatabaseRequest) throws(PortError)
+        -> any DatabaseWork
+    {
         switch operation {
         case .promote(let end):
             try RDSPromotion(
@@ -104,7 +106,13 @@ package struct RDSPostgres: DatabaseDriver {
                 print: request.print
             )
         case .fence:
-            try RDSFence(of: definition, named: name, for: request.origin, environment: environment, print: request.print)
+            try RDSFence(
+                of: definition,
+                named: name,
+                for: request.origin,
+                environment: environment,
+                print: request.print
+            )
         case .rejoin:
             try RDSRejoin(of: rds, named: name, for: request.origin, knowing: request.directories, print: request.print)
         case .unfence, .follow:

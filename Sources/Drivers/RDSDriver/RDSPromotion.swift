@@ -9,12 +9,12 @@ import Host
 import Ports
 import PostgreSQL
 
-/// Promotes a read replica of Amazon RDS, and waits until it takes writes.
+/// Promotes a read replica of Amazon RDS, and waits until it accepts writes.
 struct RDSPromotion: DatabaseWork {
     private let definition: RDSDefinition
     private let client: RDSClient
-    private let order: PromotionRequest
-    /// `nil` where agents cannot log in to it.
+    private let request: PromotionRequest
+    /// `nil` if agents cannot log in to it.
     private let place: String?
     private let address: String?
     private let end: LogPosition?
@@ -24,8 +24,8 @@ struct RDSPromotion: DatabaseWork {
     ///   - database: the database.
     ///   - rds: its instance.
     ///   - name: its name in agent.yaml.
-    ///   - end: the end of its source's log, which it must have first.
-    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - end: the end of its source's WAL, which it must have first.
+    ///   - origin: on whose behalf; `nil` if an operator runs it manually.
     ///   - directories: where the agent keeps its state.
     ///   - environment: the variables of the agent.
     ///   - print: prints a line.
@@ -49,35 +49,35 @@ struct RDSPromotion: DatabaseWork {
         self.end = end
         definition = rds.own
         client = RDSClient(rds.own.instance, at: rds.shared, over: WebClient())
-        order = PromotionRequest(name, for: origin, in: directories)
+        request = PromotionRequest(name, for: origin, in: directories)
         place = database.hasPlace ? try database.place.connectionString(of: name, in: environment) : nil
         address = database.address
         self.print = print
     }
 
-    /// - Throws: ``PortError/Code/rejected``, with the reason why the instance does not take writes.
+    /// - Throws: ``PortError/Code/rejected``, with the reason why the instance does not accept writes.
     func run() async throws(PortError) {
-        let present = try await look()
-        guard present.source != nil || order.acceptsPrimary else {
+        let present = try await currentState()
+        guard present.source != nil || request.acceptsPrimary else {
             let cause = "\(name) is not a replica. If this move has promoted it, by another agent, skip the step"
             throw PortError(
                 .rejected,
                 "\(cause); otherwise it lacks what was written elsewhere since then, and has to rejoin first"
             )
         }
-        if present.source != nil { try await waitForLog() }
+        if present.source != nil { try await waitForWAL() }
         let state = try await promote()
         try await waitForWrites()
         if definition.isMultiAZ == true, !state.isMultiAZ { await addZone() }
-        tell(state)
+        report(state)
     }
 
-    /// Whether it is done; `nil` where that is unknown.
+    /// Whether it is done; `nil` if that is unknown.
     func isDone() async -> Bool? {
         do throws(AWSFailure) {
             let state = try await client.state()
-            let isPromoted = state.source == nil && state.isAvailable && order.acceptsPrimary
-            if isPromoted { tell(state) } else { print("not done: \(state.summary)") }
+            let isPromoted = state.source == nil && state.isAvailable && request.acceptsPrimary
+            if isPromoted { report(state) } else { print("not done: \(state.summary)") }
             return isPromoted
         } catch {
             print("\(name): \(error.message)")
@@ -87,14 +87,14 @@ struct RDSPromotion: DatabaseWork {
 
     private var name: String { client.instance.name }
 
-    private func look() async throws(PortError) -> RDSInstance.State {
+    private func currentState() async throws(PortError) -> RDSInstance.State {
         do throws(AWSFailure) { return try await outlasting(print, client.state) } catch {
             throw PortError(error, about: name)
         }
     }
 
     /// Waits until it has applied everything that its source wrote.
-    private func waitForLog() async throws(PortError) {
+    private func waitForWAL() async throws(PortError) {
         guard let end, let place else { return }
         var pace = Pace()
         while true {
@@ -109,7 +109,7 @@ struct RDSPromotion: DatabaseWork {
                 if pace.isDue { print("waiting until it has its source's log up to \(end)") }
             case .success(let other):
                 // An earlier try has waited, and RDS is promoting it.
-                if order.wasGivenInEpoch { return }
+                if request.wasMadeInEpoch { return }
                 throw PortError(.rejected, "dsn_file does not lead to the replica \(name): \(other.role)")
             case .failure(let failure):
                 guard failure.mayPass else { throw PortError(.rejected, "\(name): \(failure.message)") }
@@ -140,14 +140,14 @@ struct RDSPromotion: DatabaseWork {
     private func promote() async throws(PortError) -> RDSInstance.State {
         var (pace, isMarked, isAccepted) = (Pace(), false, false)
         while true {
-            let state = try await look()
+            let state = try await currentState()
             if state.source == nil, state.isAvailable { return state }
             guard !state.hasFailed else {
                 throw PortError(.rejected, "\(name) cannot be promoted: it is \(state.status)")
             }
             if state.source != nil, !isAccepted {
                 // Another epoch may have begun while it waited.
-                try order.note()
+                try request.note()
                 if !isMarked { await mark(state) }
                 isMarked = true
                 do throws(AWSFailure) {
@@ -194,7 +194,7 @@ struct RDSPromotion: DatabaseWork {
         }
     }
 
-    private func tell(_ state: RDSInstance.State) {
+    private func report(_ state: RDSInstance.State) {
         if let address = address ?? state.address { print("::output address=\(address)") }
         print("\(name) takes writes")
     }
@@ -204,6 +204,6 @@ struct RDSPromotion: DatabaseWork {
 }
 
 extension RDSInstance.State {
-    /// One phrase for people.
+    /// One phrase for operators.
     var summary: String { "\(source.map { "replica of \($0)" } ?? "instance of its own"), \(status)" }
 }

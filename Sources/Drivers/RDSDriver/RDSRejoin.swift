@@ -10,7 +10,7 @@ import Ports
 /// Puts a new read replica in the place of an old instance of Amazon RDS that another one has replaced. The old one is kept under
 /// another name, and stopped.
 ///
-/// It can be interrupted at any moment and run again: each time it looks at what there is, and does what comes next.
+/// It can be interrupted at any moment and run again: each time it reads the current state, and takes the next step.
 struct RDSRejoin: DatabaseWork {
     private let client: RDSClient
     private let source: RDSClient
@@ -21,7 +21,7 @@ struct RDSRejoin: DatabaseWork {
     /// - Parameters:
     ///   - rds: the instance.
     ///   - name: its name in agent.yaml.
-    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - origin: on whose behalf; `nil` if an operator runs it manually.
     ///   - directories: where the agent keeps its state.
     ///   - print: prints a line.
     /// - Throws: ``PortError/Code/rejected`` when agent.yaml does not name the other instance.
@@ -50,8 +50,8 @@ struct RDSRejoin: DatabaseWork {
         var (wait, wasThere) = (RDSWait(print: print), false)
         while true {
             do throws(AWSFailure) {
-                guard let news = try await advance(&wasThere) else { return }
-                await wait.pause(news)
+                guard let status = try await advance(&wasThere) else { return }
+                await wait.pause(status)
             } catch {
                 guard error.isPassing else { throw PortError(error, about: name) }
                 await wait.pause(error.message)
@@ -59,15 +59,15 @@ struct RDSRejoin: DatabaseWork {
         }
     }
 
-    /// Whether it is done; `nil` where that is unknown.
+    /// Whether it is done; `nil` if that is unknown.
     func isDone() async -> Bool? {
         do throws(AWSFailure) {
-            let sight = try await look()
-            if let own = sight.own, sight.isFollowing, own.isAvailable, sight.lacking == nil {
-                tell(sight)
+            let instances = try await currentInstances()
+            if let own = instances.own, instances.isFollowing, own.isAvailable, instances.lacking == nil {
+                report(instances)
                 return true
             }
-            print("not done: \(sight.own?.summary ?? "there is no instance \(name)")")
+            print("not done: \(instances.own?.summary ?? "there is no instance \(name)")")
             return false
         } catch {
             print("\(name): \(error.message)")
@@ -77,30 +77,30 @@ struct RDSRejoin: DatabaseWork {
 
     private var name: String { client.instance.name }
 
-    // MARK: Looking
+    // MARK: Current state
 
-    private struct Sight {
+    private struct Instances {
         /// The instance with the name of the old one.
         var own: RDSInstance.State?
         /// The old one under its new name.
         var kept: RDSInstance.State?
-        /// The one that takes writes.
-        var leader: RDSInstance.State
+        /// The one that accepts writes.
+        var primary: RDSInstance.State
         var region: String
 
-        var isFollowing: Bool { own?.source == leader.reference(in: region) }
+        var isFollowing: Bool { own?.source == primary.reference(in: region) }
 
         /// The parameter group that the replica does not have yet.
         var lacking: String? { kept?.parameterGroup.flatMap { $0 == own?.parameterGroup ? nil : $0 } }
     }
 
-    private func look() async throws(AWSFailure) -> Sight {
-        let (leader, all) = (try await source.state(), try await client.states())
-        return Sight(
+    private func currentInstances() async throws(AWSFailure) -> Instances {
+        let (primary, all) = (try await source.state(), try await client.states())
+        return Instances(
             own: all.first { $0.name == name },
             // Their names end with a time.
             kept: all.filter { $0.tags[Self.keptTag] == name && $0.name != name }.max { $0.name < $1.name },
-            leader: leader,
+            primary: primary,
             region: client.instance.region
         )
     }
@@ -113,53 +113,55 @@ struct RDSRejoin: DatabaseWork {
     /// - Returns: what it waits for; `nil` when all is done.
     /// - Throws: why that cannot be done.
     private func advance(_ wasThere: inout Bool) async throws(AWSFailure) -> String? {
-        let sight = try await look()
-        wasThere = wasThere || sight.own != nil || sight.kept != nil
+        let instances = try await currentInstances()
+        wasThere = wasThere || instances.own != nil || instances.kept != nil
         try requireInactive()
-        if let source = sight.leader.source {
+        if let source = instances.primary.source {
             throw AWSFailure(
-                "\(sight.leader.name) takes no writes, because it replicates from \(source): promote it first"
+                "\(instances.primary.name) takes no writes, because it replicates from \(source): promote it first"
             )
         }
-        guard let own = sight.own else {
-            if wasThere, sight.kept == nil { return "waiting for the old instance under its new name" }
-            return try await replace(sight)
+        guard let own = instances.own else {
+            if wasThere, instances.kept == nil { return "waiting for the old instance under its new name" }
+            return try await replace(instances)
         }
-        return sight.isFollowing ? try await finish(own, sight) : try await retire(own, sight)
+        return instances.isFollowing ? try await finish(own, instances) : try await retire(own, instances)
     }
 
     /// Gives the old instance another name.
-    private func retire(_ own: RDSInstance.State, _ sight: Sight) async throws(AWSFailure) -> String {
-        if let objection = own.objection(to: sight.leader, in: sight.region) { throw AWSFailure(objection) }
+    private func retire(_ own: RDSInstance.State, _ instances: Instances) async throws(AWSFailure) -> String {
+        if let objection = own.objection(to: instances.primary, in: instances.region) { throw AWSFailure(objection) }
         guard !own.isBeingRenamed else { return "waiting for the new name of the old instance" }
         guard own.isAvailable else { return "waiting for the old instance: \(own.status)" }
-        guard sight.leader.isAvailable else { return "waiting for \(sight.leader.name): \(sight.leader.status)" }
+        guard instances.primary.isAvailable else {
+            return "waiting for \(instances.primary.name): \(instances.primary.status)"
+        }
         let kept = Self.keptName(of: name, at: SystemTime().wall)
         _ = try await client.ask(client.instance.tagging(own, [Self.keptTag: name]))
         do throws(AWSFailure) { _ = try await client.ask(client.instance.renaming(to: kept)) } catch {
             // The answer to the first try may have been lost.
-            guard try await look().own == nil else { throw error }
+            guard try await currentInstances().own == nil else { throw error }
         }
         return "the old instance becomes \(kept), and keeps what was written only there"
     }
 
     /// Stops the old instance, and makes the new one.
-    private func replace(_ sight: Sight) async throws(AWSFailure) -> String {
-        guard let kept = sight.kept else {
+    private func replace(_ instances: Instances) async throws(AWSFailure) -> String {
+        guard let kept = instances.kept else {
             let remedy =
-                "correct instance or region in agent.yaml, or make a replica of \(sight.leader.name) with this name"
-            throw AWSFailure("there is no instance \(name) in \(sight.region): \(remedy)")
+                "correct instance or region in agent.yaml, or make a replica of \(instances.primary.name) with this name"
+            throw AWSFailure("there is no instance \(name) in \(instances.region): \(remedy)")
         }
         guard kept.isAvailable || ["stopping", "stopped"].contains(kept.status) else {
             return "waiting for \(kept.name): \(kept.status)"
         }
         await stop(kept)
         var permission: String?
-        if let request = source.instance.permitting(replica: client.instance, of: sight.leader, like: kept) {
+        if let request = source.instance.permitting(replica: client.instance, of: instances.primary, like: kept) {
             permission = try await source.presign(request)
         }
-        _ = try await client.ask(client.instance.replicating(sight.leader, like: kept, by: permission))
-        return "making a replica of \(sight.leader.name)"
+        _ = try await client.ask(client.instance.replicating(instances.primary, like: kept, by: permission))
+        return "making a replica of \(instances.primary.name)"
     }
 
     /// The new replica does not wait for that: RDS may refuse it for a while.
@@ -174,15 +176,15 @@ struct RDSRejoin: DatabaseWork {
     }
 
     /// Waits for the new replica, and gives it the old one's parameter group.
-    private func finish(_ own: RDSInstance.State, _ sight: Sight) async throws(AWSFailure) -> String? {
+    private func finish(_ own: RDSInstance.State, _ instances: Instances) async throws(AWSFailure) -> String? {
         guard !own.hasFailed else {
             throw AWSFailure("the new replica cannot be used (\(own.status)): delete it, and run this again")
         }
         guard own.isAvailable else {
-            if let kept = sight.kept { await stop(kept) }
-            return "copying everything from \(sight.leader.name): \(own.status)"
+            if let kept = instances.kept { await stop(kept) }
+            return "copying everything from \(instances.primary.name): \(own.status)"
         }
-        if let group = sight.lacking {
+        if let group = instances.lacking {
             do throws(AWSFailure) {
                 _ = try await client.ask(client.instance.setting(parameterGroup: group))
                 return "it gets the parameter group \(group)"
@@ -190,26 +192,26 @@ struct RDSRejoin: DatabaseWork {
                 guard !error.isPassing else { throw error }
                 print("it keeps the parameter group \(own.parameterGroup ?? "of its source"): \(error.message)")
             }
-        } else if own.awaitsRestart, sight.kept != nil {
+        } else if own.awaitsRestart, instances.kept != nil {
             _ = try await client.ask(client.instance.restarting)
             return "restarting it with its parameter group"
         }
-        tell(sight)
+        report(instances)
         return nil
     }
 
-    private func tell(_ sight: Sight) {
-        if let kept = sight.kept {
+    private func report(_ instances: Instances) {
+        if let kept = instances.kept {
             print("::output kept=\(kept.name)")
             if kept.isAvailable { print("\(kept.name) still runs, and has what was written only there: stop it") }
         }
-        print("\(name) follows \(sight.leader.name)")
+        print("\(name) follows \(instances.primary.name)")
     }
 
     // MARK: Conditions
 
     /// An instance that may write under the lease is not replaced, and nothing is replaced under an epoch that has ended (rules S1, S3).
-    /// Where both instances are in one region, either may take writes under its lease.
+    /// Where both instances are in one region, either may accept writes under its lease.
     private func requireInactive() throws(AWSFailure) {
         do throws(PortError) {
             try origin?.requireCurrentEpoch(in: directories)
@@ -222,7 +224,7 @@ struct RDSRejoin: DatabaseWork {
         }
     }
 
-    /// By hand nobody says whose data the instance has: any application counts.
+    /// A manual run does not say whose data the instance has, so any application counts.
     private func leased() throws(PortError) -> ApplicationID? {
         let records: [LeaseRecord]
         if let origin {
@@ -252,25 +254,25 @@ extension RDSInstance.State {
 
     static let promotionTag = RDSInstance.ownTags + "promoted"
 
-    /// Why it cannot make room for a replica of that one, which takes writes too.
-    fileprivate func objection(to leader: RDSInstance.State, in region: String) -> String? {
+    /// Why it cannot be replaced by a replica of that instance, which accepts writes too.
+    fileprivate func objection(to primary: RDSInstance.State, in region: String) -> String? {
         if let source {
-            return "it is a replica of \(source), not of \(leader.name): delete it, or correct source in agent.yaml"
+            return "it is a replica of \(source), not of \(primary.name): delete it, or correct source in agent.yaml"
         }
-        let others = replicas.filter { $0 != leader.reference(in: region) }
+        let others = replicas.filter { $0 != primary.reference(in: region) }
         if !others.isEmpty {
             return
-                "\(others.joined(separator: ", ")) still replicates from it: delete that, and create it again from \(leader.name)"
+                "\(others.joined(separator: ", ")) still replicates from it: delete that, and create it again from \(primary.name)"
         }
         // Nothing else shows which of the two has the newer data.
-        guard let time = leader.promotion, promotion.map({ $0 < time }) ?? true else {
+        guard let time = primary.promotion, promotion.map({ $0 < time }) ?? true else {
             return """
-                \(leader.name) was not promoted after it, so it may be the one that serves. Only if you have promoted \(leader.name) by other \
+                \(primary.name) was not promoted after it, so it may be the one that serves. Only if you have promoted \(primary.name) by other \
                 means, give that the tag \(Self.promotionTag) with the time, such as \(SystemTime().wall)
                 """
         }
-        if leader.backupDays == 0 {
-            return "\(leader.name) has no automatic backups, without which RDS makes no replica"
+        if primary.backupDays == 0 {
+            return "\(primary.name) has no automatic backups, without which RDS makes no replica"
         }
         return status == "stopped" ? "it is stopped, and RDS renames only what runs: start it first" : nil
     }

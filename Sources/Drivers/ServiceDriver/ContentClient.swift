@@ -68,7 +68,8 @@ package struct ContentClient: Sendable {
         return answer
     }
 
-    /// Makes an object of its parts. Where the first answer is lost, S3 no longer knows the upload: then the object itself tells.
+    /// Completes a multipart upload. If the first response is lost, S3 no longer knows the upload: then the object
+    /// itself shows the outcome.
     ///
     /// - Parameters:
     ///   - upload: has all its parts.
@@ -87,7 +88,7 @@ package struct ContentClient: Sendable {
     }
 
     /// Asks whether the bucket is there. This and the next one have no patience.
-    func look() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }
+    func checkAccess() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }
 
     /// Refuses a bucket that keeps no versions.
     func requireVersions() async throws(AWSFailure) {

@@ -170,14 +170,14 @@ extension ContentManifest.Entry {
 struct ManifestWriting: ServiceWork {
     let content: ContentClient
     let manifest: ContentManifest
-    let order: ServiceRequest
+    let serviceRequest: ServiceRequest
 
     func run() async throws(PortError) {
         do throws(AWSFailure) {
             let count = try await manifest.write(content)
-            order.print("::output objects=\(count)")
+            serviceRequest.print("::output objects=\(count)")
             let place = "\(manifest.client.bucket.name)/\(manifest.key)"
-            order.print("::output summary=wrote down \(count) objects in \(place)")
+            serviceRequest.print("::output summary=wrote down \(count) objects in \(place)")
         } catch {
             throw PortError(error, about: content.bucket.name)
         }
@@ -187,7 +187,9 @@ struct ManifestWriting: ServiceWork {
     func isDone() -> Bool? { nil }
 
     func rehearse() async throws(PortError) {
-        do throws(AWSFailure) { try await content.look() } catch { throw PortError(error, about: content.bucket.name) }
+        do throws(AWSFailure) { try await content.checkAccess() } catch {
+            throw PortError(error, about: content.bucket.name)
+        }
     }
 }
 

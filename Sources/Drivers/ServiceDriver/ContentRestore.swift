@@ -7,39 +7,39 @@ import Ports
 /// the one before has left.
 struct ContentRestore: ServiceWork {
     private let client: ContentClient
-    private let order: ServiceRequest
+    private let serviceRequest: ServiceRequest
     private let manifest: ContentManifest
     private let acls: ObjectACLs
-    /// When the objects were right; `nil` where the manifest says which were.
+    /// When the objects were right; `nil` if the manifest says which were.
     private let moment: Timestamp?
 
     /// - Throws: ``PortError/Code/rejected`` for a moment that cannot be read.
-    init(of client: ContentClient, _ manifest: ContentManifest, by order: ServiceRequest) throws(PortError) {
+    init(of client: ContentClient, _ manifest: ContentManifest, by serviceRequest: ServiceRequest) throws(PortError) {
         self.client = client
         self.manifest = manifest
-        self.order = order
-        acls = ObjectACLs(print: order.print)
-        moment = order.settings["since"] == "manifest" ? nil : try order.moment
+        self.serviceRequest = serviceRequest
+        acls = ObjectACLs(print: serviceRequest.print)
+        moment = serviceRequest.settings["since"] == "manifest" ? nil : try serviceRequest.moment
     }
 
     func run() async throws(PortError) {
         let what = "objects that were deleted or overwritten since \(moment.map { "\($0)" } ?? "the manifest")"
         do throws(AWSFailure) {
             try await client.requireVersions()
-            guard order.settings["dry_run"] == nil else {
+            guard serviceRequest.settings["dry_run"] == nil else {
                 var found = 0
                 try await forEachLoss { loss in
                     found += 1
-                    order.print(loss.key)
+                    serviceRequest.print(loss.key)
                     return true
                 }
-                return order.print("\(found) \(what)")
+                return serviceRequest.print("\(found) \(what)")
             }
             let tally = try await restore()
-            order.print("::output restored=\(tally.restored)")
-            order.print("::output summary=restored \(tally.restored) \(what)")
+            serviceRequest.print("::output restored=\(tally.restored)")
+            serviceRequest.print("::output summary=restored \(tally.restored) \(what)")
             if tally.restored > 0 {
-                order.print(
+                serviceRequest.print(
                     "if the bucket is replicated, restore the other one too: S3 does not pass on that a deletion was undone"
                 )
             }
@@ -78,7 +78,7 @@ struct ContentRestore: ServiceWork {
     /// - Parameter take: receives what was lost, and returns whether it wants more.
     /// - Throws: why the list is incomplete.
     private func forEachLoss(_ take: (Loss) async -> Bool) async throws(AWSFailure) {
-        let prefix = order.settings["prefix"] ?? ""
+        let prefix = serviceRequest.settings["prefix"] ?? ""
         var expected =
             if let moment {
                 ExpectedObjects(at: moment)
@@ -102,7 +102,7 @@ struct ContentRestore: ServiceWork {
                     try await end(before: version.key)
                     guard isWanted else { return false }
                     let right = try await expected.right(of: version.key)
-                    history = ObjectHistory(of: version.key, right, restoredAfter: order.startedAt)
+                    history = ObjectHistory(of: version.key, right, restoredAfter: serviceRequest.startedAt)
                 }
                 history?.take(version)
             }
@@ -142,7 +142,7 @@ struct ContentRestore: ServiceWork {
         var isHopeless: Bool { first?.reason.isOurs == true || unanswered >= ContentClient.mostAtOnce }
     }
 
-    /// Restores objects side by side while the list goes on.
+    /// Restores objects concurrently while the listing continues.
     private func restore() async throws(AWSFailure) -> Tally {
         try await withTaskGroup(of: Failure?.self) { group in
             var (tally, running, pace) = (Tally(), 0, Pace())
@@ -153,7 +153,9 @@ struct ContentRestore: ServiceWork {
                     } else if let end = await group.next() {
                         tally.count(end)
                     }
-                    if tally.restored > 0, pace.isDue { order.print("restored \(tally.restored) objects so far") }
+                    if tally.restored > 0, pace.isDue {
+                        serviceRequest.print("restored \(tally.restored) objects so far")
+                    }
                     guard !tally.isHopeless else { return false }
                     group.addTask { await restore(loss) }
                     return true

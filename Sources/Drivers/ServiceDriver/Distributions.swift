@@ -30,26 +30,26 @@ struct DistributionClient: Sendable {
 /// Makes CloudFront drop its copies, and waits until every edge location has.
 struct Invalidation: ServiceWork {
     private let client: DistributionClient
-    private let order: ServiceRequest
+    private let serviceRequest: ServiceRequest
 
-    init(of id: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
+    init(of id: String, at service: AWSServiceDefinition, by serviceRequest: ServiceRequest) {
         client = DistributionClient(of: id, at: service)
-        self.order = order
+        self.serviceRequest = serviceRequest
     }
 
     func run() async throws(PortError) {
         let distribution = client.distribution
         do throws(AWSFailure) {
             // The same reference again finds the first invalidation.
-            let request = distribution.invalidating(paths, reference: order.mark)
+            let request = distribution.invalidating(paths, reference: serviceRequest.mark)
             var state = try distribution.invalidation(in: try await client.ask(request))
-            order.print("invalidation \(state.id) of \(paths.joined(separator: ", "))")
+            serviceRequest.print("invalidation \(state.id) of \(paths.joined(separator: ", "))")
             var pace = Pace()
             while !state.isCompleted {
-                if pace.isDue { order.print("waiting until every edge location has dropped its copies") }
+                if pace.isDue { serviceRequest.print("waiting until every edge location has dropped its copies") }
                 try? await Task.sleep(for: .seconds(2))
                 let reading = distribution.reading(invalidation: state.id)
-                let answer = try await outlasting(order.print) { () async throws(AWSFailure) in
+                let answer = try await outlasting(serviceRequest.print) { () async throws(AWSFailure) in
                     try await client.ask(reading)
                 }
                 state = try distribution.invalidation(in: answer)
@@ -69,8 +69,10 @@ struct Invalidation: ServiceWork {
     func isDone() -> Bool? { nil }
 
     private var paths: [String] {
-        let given: [String] = (1...).lazy.map { order.settings["\(ServiceAction.path)\($0)"] }.prefix { $0 != nil }
-            .compactMap { $0 }
+        let given: [String] = (1...).lazy.map { serviceRequest.settings["\(ServiceAction.path)\($0)"] }.prefix {
+            $0 != nil
+        }
+        .compactMap { $0 }
         return given.isEmpty ? ["/*"] : given
     }
 }
@@ -78,15 +80,15 @@ struct Invalidation: ServiceWork {
 /// Has a distribution of CloudFront take a name over from the one that answers to it, and waits until every edge location knows.
 struct AliasMove: ServiceWork {
     private let client: DistributionClient
-    private let order: ServiceRequest
+    private let serviceRequest: ServiceRequest
 
-    init(to id: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
+    init(to id: String, at service: AWSServiceDefinition, by serviceRequest: ServiceRequest) {
         client = DistributionClient(of: id, at: service)
-        self.order = order
+        self.serviceRequest = serviceRequest
     }
 
     func run() async throws(PortError) {
-        guard let alias = order.settings["alias"] else {
+        guard let alias = serviceRequest.settings["alias"] else {
             throw PortError(.rejected, "name the alias that it takes over, such as www.example.com")
         }
         do throws(AWSFailure) {
@@ -99,11 +101,11 @@ struct AliasMove: ServiceWork {
                 }
             }
             var pace = Pace()
-            while try await !outlasting(order.print, client.state).isDeployed {
-                if pace.isDue { order.print("waiting until every edge location knows") }
+            while try await !outlasting(serviceRequest.print, client.state).isDeployed {
+                if pace.isDue { serviceRequest.print("waiting until every edge location knows") }
                 try? await Task.sleep(for: .seconds(2))
             }
-            order.print("::output summary=\(client.distribution.id) answers to \(alias)")
+            serviceRequest.print("::output summary=\(client.distribution.id) answers to \(alias)")
         } catch {
             throw PortError(error, about: client.distribution.id)
         }
@@ -112,7 +114,7 @@ struct AliasMove: ServiceWork {
     func isDone() async throws(PortError) -> Bool? {
         do throws(AWSFailure) {
             let state = try await client.state()
-            return state.isDeployed && order.settings["alias"].map(state.aliases.contains) == true
+            return state.isDeployed && serviceRequest.settings["alias"].map(state.aliases.contains) == true
         } catch {
             throw PortError(error, about: client.distribution.id)
         }

@@ -10,20 +10,20 @@ import Ports
 struct FunctionRestart: ServiceWork {
     private let function: LambdaFunction
     private let client: AWSClient
-    private let order: ServiceRequest
+    private let serviceRequest: ServiceRequest
 
-    init(of name: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
+    init(of name: String, at service: AWSServiceDefinition, by serviceRequest: ServiceRequest) {
         function = LambdaFunction(name, in: service.regionCode, endpoint: service.origin)
         client = service.makeClient(of: "lambda", over: WebClient())
-        self.order = order
+        self.serviceRequest = serviceRequest
     }
 
     func run() async throws(PortError) {
         do throws(AWSFailure) {
             try await mark()
             var pace = Pace()
-            while !(try isSettled(try await outlasting(order.print, settings))) {
-                if pace.isDue { order.print("waiting for Lambda to carry out the change") }
+            while !(try isSettled(try await outlasting(serviceRequest.print, settings))) {
+                if pace.isDue { serviceRequest.print("waiting for Lambda to carry out the change") }
                 await pace.pause()
             }
         } catch {
@@ -34,7 +34,7 @@ struct FunctionRestart: ServiceWork {
     func isDone() async throws(PortError) -> Bool? {
         do throws(AWSFailure) {
             let settings = try await settings()
-            guard try Self.variables(of: settings)[Self.variable] == order.mark else { return false }
+            guard try Self.variables(of: settings)[Self.variable] == serviceRequest.mark else { return false }
             return try isSettled(settings)
         } catch {
             throw PortError(error, about: function.name)
@@ -52,14 +52,16 @@ struct FunctionRestart: ServiceWork {
         while true {
             let settings = try await settings()
             var variables = try Self.variables(of: settings)
-            guard variables.updateValue(order.mark, forKey: Self.variable) != order.mark else { return }
+            guard variables.updateValue(serviceRequest.mark, forKey: Self.variable) != serviceRequest.mark else {
+                return
+            }
             do throws(AWSFailure) {
                 _ = try await client.ask(function.setting(variables, since: settings), refusal: refusal)
                 return
             } catch {
                 // Others may have changed it in between, or the answer was lost.
                 tries += 1
-                let isMarked = try await Self.variables(of: self.settings())[Self.variable] == order.mark
+                let isMarked = try await Self.variables(of: self.settings())[Self.variable] == serviceRequest.mark
                 guard isMarked || tries < Self.mostTries else { throw error }
             }
         }
@@ -93,27 +95,27 @@ struct FunctionRestart: ServiceWork {
     private static let mostTries = 5
 }
 
-/// Leads the alias of a Lambda function to an earlier version. The alias itself tells which step has done it last, so that another
-/// try, also of another agent, does not go back once more.
+/// Points the alias of a Lambda function at an earlier version. The alias itself records which step did that last, so
+/// that a retry, even by another agent, does not roll back a second time.
 struct FunctionRollback: ServiceWork {
     private let function: LambdaFunction
     private let alias: String
     private let client: AWSClient
-    private let order: ServiceRequest
+    private let serviceRequest: ServiceRequest
 
-    init(of name: String, alias: String, at service: AWSServiceDefinition, by order: ServiceRequest) {
+    init(of name: String, alias: String, at service: AWSServiceDefinition, by serviceRequest: ServiceRequest) {
         function = LambdaFunction(name, in: service.regionCode, endpoint: service.origin)
         self.alias = alias
         client = service.makeClient(of: "lambda", over: WebClient())
-        self.order = order
+        self.serviceRequest = serviceRequest
     }
 
     func run() async throws(PortError) {
         do throws(AWSFailure) {
-            let present = try await look()
-            guard !isMarked(present) else { return tell(present) }
+            let present = try await currentAlias()
+            guard !isMarked(present) else { return report(present) }
             let version: String
-            if let wanted = order.settings["version"] {
+            if let wanted = serviceRequest.settings["version"] {
                 version = wanted
             } else {
                 version = try await previous(of: present)
@@ -123,7 +125,7 @@ struct FunctionRollback: ServiceWork {
             change.version = version
             // The version that a drill leaves when it rolls forward again is not bad.
             let isForward = Int(version) ?? 0 > Int(present.version) ?? .max
-            // An alias's description has room for 256 characters.
+            // An alias's description holds at most 256 characters.
             let bad = (isForward ? [] : [present.version]) + rolledBack(present)
             change.description =
                 "\(mark)from version \(bad.filter { $0 != version }.prefix(12).joined(separator: ", "))"
@@ -133,9 +135,9 @@ struct FunctionRollback: ServiceWork {
                 _ = try await client.ask(function.leading(alias: alias, to: change), refusal: refusal)
             } catch {
                 // It may have been done although the answer was lost.
-                guard isMarked(try await look()) else { throw error }
+                guard isMarked(try await currentAlias()) else { throw error }
             }
-            tell(change)
+            report(change)
         } catch {
             throw PortError(error, about: "\(function.name):\(alias)")
         }
@@ -143,8 +145,8 @@ struct FunctionRollback: ServiceWork {
 
     func isDone() async throws(PortError) -> Bool? {
         do throws(AWSFailure) {
-            let present = try await look()
-            if isMarked(present) { tell(present) }
+            let present = try await currentAlias()
+            if isMarked(present) { report(present) }
             return isMarked(present)
         } catch {
             throw PortError(error, about: "\(function.name):\(alias)")
@@ -152,16 +154,16 @@ struct FunctionRollback: ServiceWork {
     }
 
     func rehearse() async throws(PortError) {
-        do throws(AWSFailure) { try await requireThatItRuns(try await previous(of: try await look())) } catch {
+        do throws(AWSFailure) { try await requireThatItRuns(try await previous(of: try await currentAlias())) } catch {
             throw PortError(error, about: "\(function.name):\(alias)")
         }
     }
 
-    private func look() async throws(AWSFailure) -> LambdaFunction.Alias {
+    private func currentAlias() async throws(AWSFailure) -> LambdaFunction.Alias {
         try LambdaFunction.read(try await client.ask(function.reading(alias: alias), refusal: refusal))
     }
 
-    /// Where Lambda does not tell, the rollback goes on: it is more urgent.
+    /// If Lambda does not answer, the rollback proceeds: it is more urgent.
     private func requireThatItRuns(_ version: String) async throws(AWSFailure) {
         let request = function.readingSettings(ofVersion: version)
         guard let answer = try? await client.ask(request, within: .seconds(15), refusal: refusal),
@@ -172,7 +174,7 @@ struct FunctionRollback: ServiceWork {
             throw AWSFailure("version \(version) cannot run (\(reason)): name another version")
         }
         if let state = settings.state, state != "Active" {
-            order.print(
+            serviceRequest.print(
                 "version \(version) is \(state): calls fail until Lambda has started it, which may take minutes"
             )
         }
@@ -202,22 +204,22 @@ struct FunctionRollback: ServiceWork {
         return "\(newest)"
     }
 
-    /// The versions that earlier rollbacks have left, the latest first. Deployments keep the description that tells them.
+    /// The versions that earlier rollbacks have left, the latest first. Deployments keep the description that lists them.
     private func rolledBack(_ alias: LambdaFunction.Alias) -> [String] {
         let list = alias.description?.wholeMatch(of: /rolled back by Holdfast \(.*\) from version (.*)/)?.1 ?? ""
         return list.split(separator: ", ").map(String.init)
     }
 
-    private var mark: String { "rolled back by Holdfast (\(order.mark)) " }
+    private var mark: String { "rolled back by Holdfast (\(serviceRequest.mark)) " }
 
     private func isMarked(_ alias: LambdaFunction.Alias) -> Bool { alias.description?.hasPrefix(mark) == true }
 
-    private func tell(_ alias: LambdaFunction.Alias) {
-        order.print("::output version=\(alias.version)")
+    private func report(_ alias: LambdaFunction.Alias) {
+        serviceRequest.print("::output version=\(alias.version)")
         if let left = rolledBack(alias).first, Int(left) ?? .max > Int(alias.version) ?? 0 {
-            order.print("::output left=\(left)")
+            serviceRequest.print("::output left=\(left)")
         }
-        order.print("::output summary=\(function.name):\(self.alias) is version \(alias.version)")
+        serviceRequest.print("::output summary=\(function.name):\(self.alias) is version \(alias.version)")
     }
 
     private func refusal(_ answer: WebAnswer) -> AWSFailure {

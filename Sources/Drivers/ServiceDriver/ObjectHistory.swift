@@ -62,7 +62,7 @@ struct ObjectHistory {
         }
     }
 
-    /// `nil` where it is as it was, or was not there. What was added since is left alone.
+    /// `nil` if it is as it was, or was not there. What was added since is left alone.
     var remedy: Remedy? {
         guard let right else {
             guard case .version(let entry) = wanted else { return nil }
@@ -82,7 +82,7 @@ struct ObjectHistory {
     private static let mostDeletions = 20
 }
 
-/// Tells which version of an object was right, for one key after the other in their order.
+/// Determines which version of an object was the right one, key by key in sorted order.
 struct ExpectedObjects {
     private let moment: Timestamp
     private let prefix: String
@@ -104,8 +104,8 @@ struct ExpectedObjects {
 
     /// The next object of the manifest of which the bucket has no version at all.
     ///
-    /// - Parameter key: the next that has; `nil` where no more has.
-    /// - Returns: its key; `nil` where there is none before that.
+    /// - Parameter key: the next that has; `nil` if no more has.
+    /// - Returns: its key; `nil` if there is none before that.
     /// - Throws: why the manifest cannot be read.
     mutating func nextLost(before key: String?) async throws(AWSFailure) -> String? {
         guard let entry, key.map({ entry.key.utf8.lexicographicallyPrecedes($0.utf8) }) ?? true else { return nil }

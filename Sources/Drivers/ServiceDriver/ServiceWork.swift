@@ -8,12 +8,12 @@ package protocol ServiceWork: Sendable {
     /// - Throws: why it is not done, or may not be.
     func run() async throws(PortError)
 
-    /// Whether it is done; `nil` where that cannot be seen.
+    /// Whether it is done; `nil` if that cannot be seen.
     ///
     /// - Throws: why that is unknown.
     func isDone() async throws(PortError) -> Bool?
 
-    /// Only looks at what the work will need.
+    /// Checks what the work will need, and changes nothing.
     ///
     /// - Throws: why it could not be done.
     func rehearse() async throws(PortError)
@@ -22,32 +22,34 @@ package protocol ServiceWork: Sendable {
 extension ServiceDefinition {
     /// - Parameters:
     ///   - action: what is to be done.
-    ///   - order: on whose behalf, and how.
+    ///   - serviceRequest: on whose behalf, and how.
     /// - Returns: the work, ready to be done.
     /// - Throws: ``PortError/Code/rejected`` when this service does not have that action.
-    package func work(_ action: ServiceAction, by order: ServiceRequest) throws(PortError) -> any ServiceWork {
-        guard actions.contains(action) else { throw PortError(.rejected, "\(order.service): \(remedy(for: action))") }
+    package func work(_ action: ServiceAction, by serviceRequest: ServiceRequest) throws(PortError) -> any ServiceWork {
+        guard actions.contains(action) else {
+            throw PortError(.rejected, "\(serviceRequest.service): \(remedy(for: action))")
+        }
         if let lambda {
             if let alias = lambda.own.alias {
-                return FunctionRollback(of: lambda.own.function, alias: alias, at: lambda.shared, by: order)
+                return FunctionRollback(of: lambda.own.function, alias: alias, at: lambda.shared, by: serviceRequest)
             }
-            return FunctionRestart(of: lambda.own.function, at: lambda.shared, by: order)
+            return FunctionRestart(of: lambda.own.function, at: lambda.shared, by: serviceRequest)
         }
         if let cloudFront {
             let id = cloudFront.own.distribution
             return action == .moveAlias
-                ? AliasMove(to: id, at: cloudFront.shared, by: order)
-                : Invalidation(of: id, at: cloudFront.shared, by: order)
+                ? AliasMove(to: id, at: cloudFront.shared, by: serviceRequest)
+                : Invalidation(of: id, at: cloudFront.shared, by: serviceRequest)
         }
         if let (content, manifest) = content() {
             return action == .manifest
-                ? ManifestWriting(content: content, manifest: manifest, order: order)
-                : try ContentRestore(of: content, manifest, by: order)
+                ? ManifestWriting(content: content, manifest: manifest, serviceRequest: serviceRequest)
+                : try ContentRestore(of: content, manifest, by: serviceRequest)
         }
         if let cloudFormation {
-            return StackComparison(cloudFormation.own, at: cloudFormation.shared, print: order.print)
+            return StackComparison(cloudFormation.own, at: cloudFormation.shared, print: serviceRequest.print)
         }
-        return UnitRestart(of: unit ?? "", by: order)
+        return UnitRestart(of: unit ?? "", by: serviceRequest)
     }
 
     private func remedy(for action: ServiceAction) -> String {
@@ -88,7 +90,7 @@ package struct ServiceRequest: Sendable {
 
     /// - Parameters:
     ///   - service: its name in agent.yaml.
-    ///   - settings: what a person has asked for; for a step it is in the environment.
+    ///   - settings: what an operator has asked for; for a step it is in the environment.
     ///   - environment: the variables of the hook.
     ///   - print: prints a line.
     package init(
@@ -100,10 +102,10 @@ package struct ServiceRequest: Sendable {
         self.service = service
         self.print = print
         let prefix = "HOLDFAST_"
-        let ordered = environment.filter { $0.key.hasPrefix(prefix) }.map {
+        let stepSettings = environment.filter { $0.key.hasPrefix(prefix) }.map {
             ($0.key.dropFirst(prefix.count).lowercased(), $0.value)
         }
-        self.settings = Dictionary(ordered) { first, _ in first }.merging(settings) { $1 }
+        self.settings = Dictionary(stepSettings) { first, _ in first }.merging(settings) { $1 }
         let now = SystemTime().wall
         startedAt = environment["HOLDFAST_STARTED_AT"].flatMap { Timestamp($0) } ?? now
         if let execution = environment["HOLDFAST_EXECUTION"], let step = environment["HOLDFAST_STEP"] {
@@ -118,24 +120,24 @@ package struct ServiceRequest: Sendable {
 /// Restarts a unit of systemd on this host.
 struct UnitRestart: ServiceWork {
     private let unit: String
-    private let order: ServiceRequest
+    private let serviceRequest: ServiceRequest
 
-    init(of unit: String, by order: ServiceRequest) {
+    init(of unit: String, by serviceRequest: ServiceRequest) {
         self.unit = unit
-        self.order = order
+        self.serviceRequest = serviceRequest
     }
 
     func run() async throws(PortError) {
         let command = Command(["systemctl", "restart", "--", unit])
-        let (end, lastWords) = await command.run(within: CommandLimits.day, tell: order.print)
+        let (end, lastLine) = await command.run(within: CommandLimits.day, tell: serviceRequest.print)
         guard end != .exited(0) else { return }
-        throw PortError(.rejected, "systemctl restart \(unit): \(lastWords.isEmpty ? end.summary : lastWords)")
+        throw PortError(.rejected, "systemctl restart \(unit): \(lastLine.isEmpty ? end.summary : lastLine)")
     }
 
     func rehearse() async throws(PortError) {
-        let (end, lastWords) = await Command(["systemctl", "cat", "--", unit]).run(within: .seconds(10)) { _ in }
+        let (end, lastLine) = await Command(["systemctl", "cat", "--", unit]).run(within: .seconds(10)) { _ in }
         guard end != .exited(0) else { return }
-        throw PortError(.rejected, lastWords.isEmpty ? "systemctl cat \(unit): \(end.summary)" : lastWords)
+        throw PortError(.rejected, lastLine.isEmpty ? "systemctl cat \(unit): \(end.summary)" : lastLine)
     }
 
     /// A unit does not show why it was started.

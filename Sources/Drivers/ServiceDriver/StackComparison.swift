@@ -40,7 +40,7 @@ package struct StackComparison: ServiceWork {
 
     private var revision: String { "\(definition.revision ?? "HEAD"):\(definition.template)" }
 
-    /// - Returns: what is not as it should be; `nil` where all is.
+    /// - Returns: what is not as it should be; `nil` if all is.
     /// - Throws: ``PortError`` where that is unknown.
     package func difference() async throws(PortError) -> String? {
         let (state, template): (String, String)

@@ -6,13 +6,13 @@ package struct BackupDefinition: Sendable, Codable {
     /// Exactly one of these says where they are kept. Every entry there is one backup.
     package var directory: ConfiguredPath?
     package var s3: SideBySide<BucketDefinition, AWSServiceDefinition>?
-    /// The automated backups of an instance of Amazon RDS. They are no entries, and need none of the settings below.
+    /// The automated backups of an Amazon RDS instance. They are not files, and need none of the settings below.
     package var rds: RDS?
     /// Which entries count, with `*` and `?` (glob(7)); `nil` for all.
     package var names: String?
-    /// The directory to which the backed up server archives its log; `nil` where it does not. For a bucket, `s3` says it.
+    /// The directory to which the backed up server archives its WAL; `nil` if it does not. For a bucket, `s3` says it.
     package var log: ConfiguredPath?
-    /// How to test a restore; `nil` where that is not configured.
+    /// How to test a restore; `nil` if that is not configured.
     package var restore: RestoreDefinition?
 
     package typealias RDS = SideBySide<RDSBackupDefinition, AWSServiceDefinition>
@@ -44,7 +44,7 @@ extension BackupDefinition {
 
 /// Where, and as which user, a backup of PostgreSQL is restored to test it.
 package struct RestoreDefinition: Hashable, Sendable, Codable {
-    /// A directory with room for one restored copy.
+    /// A directory with space for one restored copy.
     package var scratch: ConfiguredPath
     /// The directory of PostgreSQL's programs.
     package var programs: ConfiguredPath
@@ -62,14 +62,14 @@ package struct BucketDefinition: Sendable, Codable {
     package var bucket: String
     /// The prefix below which every entry is one backup; without it the whole bucket.
     var prefix: String?
-    /// The prefix below which the server archives its log; `nil` where it does not.
+    /// The prefix below which the server archives its WAL; `nil` if it does not.
     var log: String?
 
     /// Ends with `/`, or is empty.
     package var backupFolder: String { Self.folder(prefix ?? "") }
     package var logFolder: String? { log.map(Self.folder) }
 
-    /// Keys never begin with `/`, even if people write it.
+    /// Keys never begin with `/`, even if the configuration has one.
     private static func folder(_ text: String) -> String {
         let name = text.drop { $0 == "/" }
         return name.isEmpty || name.hasSuffix("/") ? String(name) : "\(name)/"

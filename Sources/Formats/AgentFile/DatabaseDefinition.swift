@@ -9,7 +9,7 @@ package struct DatabaseDefinition: Sendable, Codable {
     var dsnVariable: String?
     /// The address for applications, which a promotion returns; `nil` if agent.yaml does not set it.
     package var address: String?
-    /// How to stop, start and rebuild its server; `nil` where people do that.
+    /// How to stop, start and rebuild its server; `nil` if operators do that.
     package var server: ServerDefinition?
     /// The instance of Amazon RDS that it is; its connection string may then be left out.
     package var rds: RDS?
@@ -48,7 +48,7 @@ package struct DatabaseDefinition: Sendable, Codable {
 
 /// How to stop, start and rebuild a server of this host.
 package struct ServerDefinition: Hashable, Sendable, Codable {
-    /// The application whose data it has. The application's write lease decides whether it may take writes.
+    /// The application whose data it has. The application's write lease decides whether it may accept writes.
     package var application: ApplicationID
     /// Its data directory.
     package var data: ConfiguredPath
@@ -75,7 +75,7 @@ package struct ServerDefinition: Hashable, Sendable, Codable {
     /// The key that names the other server.
     package var sourceKey: String { sourceFile == nil ? "source_dsn_env" : "source_dsn_file" }
 
-    /// `nil` where it is alone.
+    /// `nil` if it is alone.
     package var source: DatabaseDefinition.Place? {
         sourceFile == nil && sourceVariable == nil
             ? nil : DatabaseDefinition.Place(file: sourceFile, variable: sourceVariable)

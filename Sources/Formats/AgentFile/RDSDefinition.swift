@@ -9,7 +9,7 @@ package struct RDSDefinition: Sendable, Codable {
     package var backupDays: Int?
     /// Whether it gets a standby in another zone after a promotion.
     package var isMultiAZ: Bool?
-    /// The instance that takes its place after a move, and whose replica it then becomes; `nil` where people see to that.
+    /// The instance that replaces it after a move, and whose replica it then becomes; `nil` if operators handle that.
     package var source: Source?
 
     /// Another instance, for which the same credentials count.
@@ -65,10 +65,10 @@ extension AWSServiceDefinition {
 package struct RDSBackupDefinition: Sendable, Codable {
     /// The instance that is backed up.
     package var instance: String
-    /// An instance of another region whose backups are copied here; `nil` where there is none. After a move they get no older, and those of
+    /// An instance of another region whose backups are copied here; `nil` if there is none. After a move they get no older, and those of
     /// the first instance count.
     package var copiesOf: String?
-    /// The connection string of a user who can read its data; `nil` where tests ask nothing. The host in it does not count.
+    /// The connection string of a user who can read its data; `nil` if tests ask nothing. The host in it does not count.
     package var dsnFile: ConfiguredPath?
     /// The class of the instance that a test makes, where it is not the original's.
     package var instanceClass: String?

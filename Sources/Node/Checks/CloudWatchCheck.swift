@@ -5,12 +5,12 @@ import Domain
 import Host
 import NIOPosix
 
-// The checks `cloudwatch.…`, `cloudfront` and `route53.steering`. What AWS does not tell is no sign of a failure.
+// The checks `cloudwatch.…`, `cloudfront` and `route53.steering`. No answer from AWS is not a sign of failure.
 extension LocalCheckRunner {
     typealias Judgement = (outcome: Observation.Outcome, summary: String)
 
     /// Whether an alarm is on.
-    func lookAtAlarm(_ check: AssignedCheck) async -> Observation {
+    func checkAlarm(_ check: AssignedCheck) async -> Observation {
         guard let name = check.text("alarm") else { return .notRun("the check names no alarm") }
         return await ask("CloudWatch", by: "monitoring", check) { region, ask throws(AWSFailure) in
             let alarm = CloudWatchAlarm(name, in: region, endpoint: check.text("endpoint"))
@@ -25,7 +25,7 @@ extension LocalCheckRunner {
     }
 
     /// Whether the newest value of a metric is within its limit.
-    func lookAtMetric(_ check: AssignedCheck) async -> Observation {
+    func checkMetric(_ check: AssignedCheck) async -> Observation {
         guard let metric = CloudWatchMetric(check) else { return .notRun("the check names no namespace and metric") }
         return await ask("CloudWatch", by: "monitoring", check) { region, ask throws(AWSFailure) in
             // The period that has just ended may not have all of its data yet.
@@ -62,7 +62,7 @@ extension LocalCheckRunner {
     }
 
     /// Whether a distribution is there for customers, by the names that they ask for.
-    func lookAtDistribution(_ check: AssignedCheck) async -> Observation {
+    func checkDistribution(_ check: AssignedCheck) async -> Observation {
         guard let id = check.text("distribution") else { return .notRun("the check names no distribution") }
         let distribution = CloudFrontDistribution(id, near: Self.region(of: check), endpoint: check.text("endpoint"))
         return await ask("CloudFront", by: "cloudfront", in: distribution.region, check) { _, ask throws(AWSFailure) in
@@ -73,14 +73,14 @@ extension LocalCheckRunner {
                 return (.failed, "the distribution \(id) does not answer to \(alias)")
             }
             if let alias = check.text("spare_for"), !state.aliases.contains(alias) {
-                return await Self.lookForConsent(to: state.name, takingOver: alias, within: check.timeout / 4)
+                return await Self.checkConsent(to: state.name, takingOver: alias, within: check.timeout / 4)
             }
             return (.passed, "the distribution \(id) is \(state.isDeployed ? "deployed" : "being changed")")
         }
     }
 
     /// AWS moves a name only to the distribution that a TXT record names: `_www.example.com`, for a zone's own name `_.example.com`.
-    private static func lookForConsent(to spare: String, takingOver alias: String, within limit: Duration) async
+    private static func checkConsent(to spare: String, takingOver alias: String, within limit: Duration) async
         -> Judgement
     {
         let names = alias.hasPrefix("*.") ? ["_\(alias.dropFirst())"] : ["_\(alias)", "_.\(alias)"]
@@ -96,7 +96,7 @@ extension LocalCheckRunner {
         return (.failed, "AWS would not move \(alias) to it: add the TXT record \(names[0]) with the text \(spare)")
     }
 
-    /// Tells CloudWatch whether the region is active, as `/active` does. Steered records follow that.
+    /// Publishes to CloudWatch whether the region is active, as `/active` does. Steered records follow that.
     func publishActivity(_ check: AssignedCheck) async -> Observation {
         guard let isActive = status?.isActive(check.application) else {
             return Observation(outcome: .passed, summary: "left to the agents that have a fence", took: .zero)
@@ -106,7 +106,7 @@ extension LocalCheckRunner {
             do throws(AWSFailure) {
                 _ = try await ask(activity.publishing(isActive)) { activity.refusal(status: $0, $1) }
             } catch {
-                // That it cannot tell is what this check is about: the region is no target then.
+                // A failure to publish is what this check detects: the region is then not a valid target.
                 return (.failed, "Route 53 would not follow a move: \(error.message)")
             }
             return (.passed, "told CloudWatch that the region is \(isActive ? "active" : "not active")")
@@ -176,7 +176,7 @@ extension AssignedCheck {
 }
 
 extension CloudWatchMetric {
-    /// `nil` where the check names none.
+    /// `nil` if the check names none.
     fileprivate init?(_ check: AssignedCheck) {
         guard let name = check.text("metric"), let namespace = check.text("namespace") else { return nil }
         let dimensions: [String: String] =

@@ -51,7 +51,7 @@ extension LocalCheckRunner {
     }
 }
 
-/// What a monitoring plugin prints: a line for people and, after a `|`, performance data
+/// What a monitoring plugin prints: a line for operators and, after a `|`, performance data
 /// (https://www.monitoring-plugins.org/doc/guidelines.html, "Plugin Output").
 final class PluginOutput: Sendable {
     private let bytes = Mutex<[UInt8]>([])

@@ -50,7 +50,7 @@ package struct LocalCheckRunner: CheckRunner {
         probe = NetworkWebProbe(over: web)
     }
 
-    /// The same for a running agent, of which some checks tell others how it stands.
+    /// The same runner for a running agent, whose status some checks publish.
     package func knowing(_ status: StatusServer) -> LocalCheckRunner {
         var runner = self
         runner.status = status
@@ -65,14 +65,14 @@ package struct LocalCheckRunner: CheckRunner {
         case .hook: await runHook(check)
         case .postgres: await observeDatabase(of: check) { await $0.observeServer(for: check) }
         case .postgresReplication: await observeDatabase(of: check) { await $0.observeReplication(for: check) }
-        case .backup: await lookAtBackups(check)
-        case .cloudWatchAlarm: await lookAtAlarm(check)
-        case .cloudWatchMetric: await lookAtMetric(check)
+        case .backup: await checkBackups(check)
+        case .cloudWatchAlarm: await checkAlarm(check)
+        case .cloudWatchMetric: await checkMetric(check)
         case .cloudWatchLogs: await searchLogs(check)
-        case .cloudFront: await lookAtDistribution(check)
+        case .cloudFront: await checkDistribution(check)
         case .manifest: await compareWithManifest(check)
-        case .bucket: await lookAtBucket(check)
-        case .parameter: await lookAtParameter(check)
+        case .bucket: await checkBucket(check)
+        case .parameter: await checkParameter(check)
         case .cloudFormation: await compareStack(check)
         case .steering: await publishActivity(check)
         case nil: .notRun("this agent does not know the check \(check.uses): update the agent")
@@ -123,7 +123,7 @@ package struct LocalCheckRunner: CheckRunner {
         let start = ContinuousClock.now
         switch await dialer.connect(to: host, port: port, within: check.timeout) {
         case .success(let connection):
-            // MySQL blocks a host after too many connections that end without a log-in.
+            // MySQL blocks a host after too many connections that end without a login.
             let found = port == MySQLLogin.port ? await MySQLLogin.run(on: connection, within: check.timeout) : nil
             connection.channel.close(promise: nil)
             var figures = ["connect_ms": connection.connect.inMilliseconds]

@@ -2,17 +2,17 @@ import Domain
 import HTTP
 import NIOCore
 
-/// Answers the greeting of a MySQL or MariaDB server with a log-in that the server refuses.
+/// Answers the greeting of a MySQL or MariaDB server with a login that the server refuses.
 ///
-/// The server counts connections that end without a log-in (`max_connect_errors`, 100 by default), and then blocks the
-/// whole host with the application on it. A refused log-in does not count.
+/// The server counts connections that end without a login (`max_connect_errors`, 100 by default), and then blocks the
+/// whole host with the application on it. A refused login does not count.
 enum MySQLLogin {
     static let port: UInt16 = 3306
 
     /// - Parameters:
     ///   - connection: an open one that does not read yet.
     ///   - limit: how long the server may take.
-    /// - Returns: the server's last message, for people; `nil` if it does not speak MySQL's protocol.
+    /// - Returns: the server's last message, for display; `nil` if it does not speak MySQL's protocol.
     static func run(on connection: Dialer.Connection, within limit: Duration) async -> String? {
         let channel = connection.channel
         let answer = channel.eventLoop.flatSubmit { () -> EventLoopFuture<String?> in

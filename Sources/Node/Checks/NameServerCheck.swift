@@ -18,11 +18,11 @@ extension LocalCheckRunner {
     }
 }
 
-/// The versions that the primaries of zones had at the last look.
+/// The serials that the zones' primaries had at the last check.
 final class KnownSerials: Sendable {
     private let serials = Mutex<[String: UInt32]>([:])
 
-    /// - Returns: the one before; `nil` at the first look.
+    /// - Returns: the previous serial; `nil` at the first check.
     fileprivate func replace(by serial: UInt32, of zone: DNSName, at primary: DNSServerAddress) -> UInt32? {
         serials.withLock { $0.updateValue(serial, forKey: "\(zone) \(primary)") }
     }
@@ -33,7 +33,7 @@ private struct NameServerQuestion {
     let server: DNSServerAddress
     let name: DNSName
     let type: String
-    /// Canonical; `nil` where any will do.
+    /// Canonical; `nil` if any will do.
     let expected: Set<String>?
     let primary: DNSServerAddress?
 
@@ -63,7 +63,7 @@ private struct NameServerQuestion {
         }
     }
 
-    /// - Returns: the outcome, and one line for people.
+    /// - Returns: the outcome, and one line for operators.
     func answer(within limit: Duration, knowing serials: KnownSerials) async -> (Observation.Outcome, String) {
         // The second half is for the versions.
         let limit = primary == nil ? limit : limit / 2

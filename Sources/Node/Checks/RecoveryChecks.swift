@@ -10,7 +10,7 @@ import Ports
 // Checks of what a recovery will rest on: versions and copies of objects, parameters, and the template of a stack.
 extension LocalCheckRunner {
     /// Whether a bucket keeps versions and, where asked, copies them elsewhere.
-    func lookAtBucket(_ check: AssignedCheck) async -> Observation {
+    func checkBucket(_ check: AssignedCheck) async -> Observation {
         let end = SystemTime().instant + check.timeout * 9 / 10
         guard let service = service(of: check), let client = service.content(until: end)?.content else {
             return .notRun("agent.yaml has no such service with s3")
@@ -46,7 +46,7 @@ extension LocalCheckRunner {
     }
 
     /// Whether a parameter is there and has a value.
-    func lookAtParameter(_ check: AssignedCheck) async -> Observation {
+    func checkParameter(_ check: AssignedCheck) async -> Observation {
         guard let name = check.with["parameter"]?.scalarText, let definition = parameters[ParameterName(name)] else {
             return .notRun("agent.yaml has no such parameter")
         }
@@ -88,7 +88,7 @@ extension LocalCheckRunner {
 
     /// Whether the backups are as the plan demands. A missing or empty directory is the worst answer, and never a sign
     /// that no backups are needed (failure F6).
-    func lookAtBackups(_ check: AssignedCheck) async -> Observation {
+    func checkBackups(_ check: AssignedCheck) async -> Observation {
         guard let name = check.with["backup"]?.scalarText else { return .notRun("the check names no backups") }
         let start = ContinuousClock.now
         // An answer that comes late does not count.
@@ -97,8 +97,8 @@ extension LocalCheckRunner {
             ?? .failure(BackupFault(message: "agent.yaml on this host defines no backups \(name)", isOurs: true))
         let took = ContinuousClock.now - start
         switch seen {
-        case .failure(let trouble):
-            return Observation(outcome: trouble.isOurs ? .notRun : .failed, summary: trouble.message, took: took)
+        case .failure(let fault):
+            return Observation(outcome: fault.isOurs ? .notRun : .failed, summary: fault.message, took: took)
         case .success(let judgement):
             let complaints = judgement.complaints
             return Observation(
@@ -141,7 +141,7 @@ extension LocalCheckRunner {
 
 extension ContentComparison {
     /// - Parameter limit: the percentage of the objects that may have been overwritten; `nil` for all.
-    /// - Returns: what people should know; `nil` where all is well.
+    /// - Returns: what operators should know; `nil` if all is well.
     fileprivate func complaint(changedAbove limit: Int?) -> String? {
         if missing + damaged > 0 {
             let names = examples.map { String($0.prefix(60)) }.joined(separator: ", ")

@@ -8,12 +8,13 @@ import Ports
 import PostgreSQL
 import Synchronization
 
-/// Finds what runs out on an agent's host, before it is needed.
+/// Finds resources of an agent's host that are running low, before they are needed.
 package final class ResourceMonitor: Sendable {
     private let directories: AgentDirectories
     private let databases: [DatabaseName: DatabaseDefinition]
     private let environment: [String: String]
-    /// A server stops when its disk is full, and answers no one when its connections are used up: then the last look counts.
+    /// A server stops when its disk is full, and responds to no one when its connections are exhausted: then the last
+    /// sample counts.
     private let known = Mutex<[DatabaseName: ServerResources]>([:])
 
     package init(
@@ -26,12 +27,12 @@ package final class ResourceMonitor: Sendable {
         self.environment = environment
     }
 
-    /// Looks at all of them.
-    package func supplies() async -> [HostResource] {
+    /// Samples all of them.
+    package func sample() async -> [HostResource] {
         await withTaskGroup(of: Void.self) { group in
             // One that hangs must not hold up the others.
             for (name, database) in databases {
-                group.addTask { await DedicatedThread.run { self.look(at: name, database) } }
+                group.addTask { await DedicatedThread.run { self.sample(at: name, database) } }
             }
         }
         let servers = known.withLock { known in known.sorted { $0.key < $1.key }.map(\.value) }
@@ -43,20 +44,20 @@ package final class ResourceMonitor: Sendable {
         return disks + servers.flatMap { [$0.connections].compactMap(\.self) + $0.slots }
     }
 
-    private func look(at name: DatabaseName, _ database: DatabaseDefinition) {
+    private func sample(at name: DatabaseName, _ database: DatabaseDefinition) {
         var server = known.withLock { $0[name] } ?? ServerResources()
-        server.look(at: name, database, in: environment)
+        server.sample(at: name, database, in: environment)
         known.withLock { $0[name] = server }
     }
 }
 
-/// What can run out of one server, as it was last seen.
+/// The resources of one server, as last sampled.
 private struct ServerResources: Sendable {
     var directories: [(path: String, use: String)] = []
     var connections: HostResource?
     var slots: [HostResource] = []
 
-    mutating func look(at name: DatabaseName, _ database: DatabaseDefinition, in environment: [String: String]) {
+    mutating func sample(at name: DatabaseName, _ database: DatabaseDefinition, in environment: [String: String]) {
         let place = database.hasPlace ? try? database.place.connectionString(of: name, in: environment) : nil
         let disks =
             database.server.map { ServerDisks(in: $0.data.path) }
@@ -70,7 +71,7 @@ private struct ServerResources: Sendable {
             if error.hasNoConnectionLeft { connections = HostResource(connectionsOf: name, 1, of: 1) }
         }
         guard let state = try? ReplicationState(of: place, within: Self.patience) else { return }
-        slots = state.slots.compactMap { HostResource(logFor: $0, of: name) }
+        slots = state.slots.compactMap { HostResource(walFor: $0, of: name) }
     }
 
     private static let patience = Duration.seconds(5)
@@ -85,8 +86,8 @@ extension HostResource {
         )
     }
 
-    /// `nil` where the server sets no limit: then its disk does.
-    fileprivate init?(logFor slot: ReplicationState.Slot, of name: DatabaseName) {
+    /// `nil` if the server sets no limit: then its disk does.
+    fileprivate init?(walFor slot: ReplicationState.Slot, of name: DatabaseName) {
         guard let left = slot.bytesLeft, left + slot.retainedBytes > 0 else { return nil }
         self.init(
             subject: "the log for slot \(slot.name) of database \(name)",

@@ -12,14 +12,14 @@ import Ports
 // What `--check` reports about the backups, parameters and services of agent.yaml. It changes nothing.
 
 extension BackupDefinition {
-    /// How they are, and why a test could not log in to what it restores.
+    /// Their state, and why a restore test could not log in to what it restores.
     package func findings(of name: BackupName) async -> [SetupFinding] {
         let web = WebClient()
         defer { web.close() }
         let driver = makeDriver(named: name, over: web)
         var findings: [SetupFinding] = driver.restoreDefect.map { [.error($0)] } ?? []
         switch await driver.judge(by: BackupLimits(), within: .seconds(10)) {
-        case .failure(let trouble): findings.append(.error("backups.\(name): \(trouble.message)"))
+        case .failure(let fault): findings.append(.error("backups.\(name): \(fault.message)"))
         case .success(let judgement):
             let complaint = judgement.complaints.first.map { SetupFinding.warning("backups.\(name): \($0)") }
             findings.append(complaint ?? .ok("backups.\(name): \(judgement.summary)"))
@@ -39,10 +39,10 @@ extension ParameterDefinition {
 }
 
 extension ServiceDefinition {
-    package func finding(of order: ServiceRequest) async -> SetupFinding {
-        let key = "services.\(order.service)"
+    package func finding(of request: ServiceRequest) async -> SetupFinding {
+        let key = "services.\(request.service)"
         do throws(PortError) {
-            for action in actions { try await work(action, by: order).rehearse() }
+            for action in actions { try await work(action, by: request).rehearse() }
             return .ok("\(key): \(actions.map(\.rawValue).joined(separator: ", "))")
         } catch {
             return .error("\(key): \(error.message)")

@@ -39,7 +39,7 @@ package struct BuiltinActions: Sendable {
         }
         for name in backups.keys {
             var test = hook("backup", "test", name.rawValue)
-            // An interrupted test has no effect that could be looked for.
+            // An interrupted test leaves no effect to inspect.
             test.inspect = nil
             // It first removes what it has restored.
             test.stopGrace = ConfiguredDuration(.seconds(120))
@@ -63,7 +63,7 @@ package struct BuiltinActions: Sendable {
         )
     }
 
-    /// Why hooks would fail if they were ordered now, by their names. It only looks; what cannot be found out now is left out.
+    /// Why hooks would fail if they ran now, by hook name. It changes nothing, and omits what cannot be determined now.
     package static func defects(
         databases: [DatabaseName: DatabaseDefinition],
         parameters: [ParameterName: ParameterDefinition],
@@ -78,10 +78,10 @@ package struct BuiltinActions: Sendable {
         }
         for (name, parameter) in parameters { defects[name.setHook] = await parameter.defectNow() }
         for (name, service) in services {
-            let order = ServiceRequest(name, [:], environment: environment) { _ in }
+            let request = ServiceRequest(name, [:], environment: environment) { _ in }
             for action in service.actions {
                 defects[action.hook(for: name)] = await PortError.defect { () async throws(PortError) in
-                    try await service.work(action, by: order).rehearse()
+                    try await service.work(action, by: request).rehearse()
                 }
             }
         }

@@ -7,7 +7,7 @@ package struct HookDefinition: Hashable, Sendable, Codable {
     package var command: ConfiguredCommand
     /// The user that it runs as; the agent's own if `nil`.
     package var user: String?
-    /// The longest time that it may take; an order can only shorten it.
+    /// The longest time that it may take; a request can only shorten it.
     var timeout: ConfiguredDuration?
     /// Finds out the result of an interrupted run: exit code 0 means "it took effect", 1 "it did not", any other
     /// "unknown". It gets the environment of the run and must change nothing.
@@ -30,26 +30,27 @@ extension HookDefinition {
             ?? .ok("hooks.\(name): \(command.words.joined(separator: " "))")
     }
 
-    /// Why it would fail if it were ordered now, as far as that is known; `nil` if nothing is wrong.
+    /// Why it would fail if it ran now, as far as that is known; `nil` if nothing is wrong.
     package func defect(in environment: [String: String]) -> String? {
         [command, inspect].lazy.compactMap { $0.flatMap { Command($0.words, user: user).defect(in: environment) } }
             .first
     }
 }
 
-/// The environment of a hook's command: the contents of the order, each name with `HOLDFAST_` before it.
+/// The environment of a hook's command: the contents of the request, each name with `HOLDFAST_` before it.
 package enum HookEnvironment {
-    /// - Returns: the variables, or why the order's parameters cannot be variables.
-    static func variables(for order: HookRequest) -> Result<[String: String], Refusal> {
+    /// - Returns: the variables, or why the request's parameters cannot be variables.
+    static func variables(for request: HookRequest) -> Result<[String: String], Refusal> {
         let variables = [
-            "HOLDFAST_APPLICATION": "\(order.application)", "HOLDFAST_ATTEMPT": "\(order.key.attempt)",
-            "HOLDFAST_EPOCH": "\(order.epoch)", "HOLDFAST_EXECUTION": "\(order.key.execution)",
-            "HOLDFAST_HOOK": "\(order.hook)", "HOLDFAST_STEP": "\(order.key.step)", "HOLDFAST_TERM": "\(order.term)",
+            "HOLDFAST_APPLICATION": "\(request.application)", "HOLDFAST_ATTEMPT": "\(request.key.attempt)",
+            "HOLDFAST_EPOCH": "\(request.epoch)", "HOLDFAST_EXECUTION": "\(request.key.execution)",
+            "HOLDFAST_HOOK": "\(request.hook)", "HOLDFAST_STEP": "\(request.key.step)",
+            "HOLDFAST_TERM": "\(request.term)",
         ]
-        return merge(order.parameters, into: variables, of: order.hook)
+        return merge(request.parameters, into: variables, of: request.hook)
     }
 
-    /// Adds the parameters that people have named.
+    /// Adds the user-defined parameters.
     package static func merge(
         _ parameters: [String: String],
         into variables: [String: String],

@@ -4,7 +4,7 @@ import Glibc
 import Host
 import Ports
 
-/// Stores on disk which hooks were started and how they ended, one file for each order, so that none runs twice.
+/// Stores on disk which hooks were started and how they ended, one file for each request, so that none runs twice.
 ///
 /// Its calls block for as long as the disk does.
 struct HookLedger: Sendable {
@@ -22,7 +22,7 @@ struct HookLedger: Sendable {
         spares.fill()
     }
 
-    /// A name that cannot be read counts as lost, and so does the ledger: its orders are then in doubt.
+    /// A name that cannot be read counts as lost, and so does the ledger: its requests are then in doubt.
     private static func id(in directory: String) throws(PortError) -> HookLedgerID {
         let path = directory + "/ledger"
         if let text = TextFile.read(path), HookLedgerID(text).isWellFormed { return HookLedgerID(text) }
@@ -39,7 +39,7 @@ struct HookLedger: Sendable {
         }
     }
 
-    /// All entries. A damaged one is an order that was started and whose result is unknown.
+    /// All entries. A damaged one is a request that was started and whose result is unknown.
     func entries() -> [HookLedgerEntry] {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []
         return names.compactMap { name in
@@ -69,8 +69,8 @@ struct HookLedger: Sendable {
         }
     }
 
-    /// Notes the process that carries out the order, so that a later agent knows whether it still runs. An order
-    /// without this note has not begun.
+    /// Records the process that runs the request, so that a later agent knows whether it is still running. A request
+    /// without this record has not begun.
     ///
     /// - Returns: whether the note is on disk.
     func note(pid: Int32, in entry: HookLedgerEntry) -> Bool {
@@ -100,7 +100,7 @@ struct HookLedger: Sendable {
     private static let nameMarks = Array("-_.".utf8)
 }
 
-/// What the ledger knows about one order.
+/// What the ledger knows about one request.
 struct HookLedgerEntry: Codable {
     /// The result of a run, as far as it is final.
     enum End: Codable {

@@ -5,16 +5,16 @@ import Logging
 import Ports
 import Synchronization
 
-/// Runs the hooks of agent.yaml, each order once, with a ledger on disk (rule S4; handbook, 4.3).
+/// Runs the hooks of agent.yaml, each request once, with a ledger on disk (rule S4; handbook, 4.3).
 ///
-/// It does not check whether the order's term and epoch are still valid.
+/// It does not check whether the request's term and epoch are still valid.
 package actor LocalHookRunner: HookRunner {
     /// A run of this process that has not ended.
     private struct ActiveRun {
         var command: CommandRun?
         var scanner: HookOutputScanner?
         var isStopped = false
-        /// Repeated orders that wait for its end.
+        /// Repeated requests that wait for its end.
         var waiting: [CheckedContinuation<HookStatus.State, Never>] = []
     }
 
@@ -46,13 +46,14 @@ package actor LocalHookRunner: HookRunner {
         self.log = log
     }
 
-    /// Goes by other definitions from now on. Runs that have begun go on as they began.
+    /// Uses these definitions from now on. Runs that have begun keep their old ones.
     package nonisolated func adopt(_ newer: [HookName: HookDefinition]) { definitions.withLock { $0 = newer } }
 
-    package func carryOut(_ order: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus {
-        let state = await state(after: order, output: output)
-        let printed = active[order.key]?.scanner?.printed ?? entries[order.key]?.printed
-        return HookStatus(key: order.key, state: state, printed: printed ?? [])
+    package func carryOut(_ request: HookRequest, output: @escaping @Sendable (HookOutput) -> Void) async -> HookStatus
+    {
+        let state = await state(after: request, output: output)
+        let printed = active[request.key]?.scanner?.printed ?? entries[request.key]?.printed
+        return HookStatus(key: request.key, state: state, printed: printed ?? [])
     }
 
     package func stop(_ key: HookKey) async {
@@ -70,37 +71,37 @@ package actor LocalHookRunner: HookRunner {
     }
 
     private func state(
-        after order: HookRequest,
+        after request: HookRequest,
         output: @escaping @Sendable (HookOutput) -> Void
     ) async -> HookStatus.State {
-        let isForgotten = entries[order.key] == nil && !order.isRemembered(in: book.id)
-        // A controller that asks whether an order has run asks every agent that may have got it, also those without the
-        // hook.
-        if order.purpose == .inspect, active[order.key] == nil, entries[order.key] == nil, !isForgotten {
+        let isForgotten = entries[request.key] == nil && !request.isRemembered(in: book.id)
+        // A controller that asks whether a request has run asks every agent that may have received it, including those
+        // without the hook.
+        if request.purpose == .inspect, active[request.key] == nil, entries[request.key] == nil, !isForgotten {
             return .notStarted
         }
         // agent.yaml may no longer define what it has run.
-        if active[order.key] != nil {
-            return order.purpose == .inspect ? .running : await stateAtEnd(of: order.key)
+        if active[request.key] != nil {
+            return request.purpose == .inspect ? .running : await stateAtEnd(of: request.key)
         }
-        if let end = entries[order.key]?.end { return end.state }
-        guard let definition = definitions.withLock({ $0[order.hook] }) else {
-            return .refused(Refusal(.unavailable, "agent.yaml on this host defines no hook \(order.hook)"))
+        if let end = entries[request.key]?.end { return end.state }
+        guard let definition = definitions.withLock({ $0[request.hook] }) else {
+            return .refused(Refusal(.unavailable, "agent.yaml on this host defines no hook \(request.hook)"))
         }
         let variables: [String: String]
-        switch HookEnvironment.variables(for: order) {
+        switch HookEnvironment.variables(for: request) {
         case .success(let result): variables = result
         case .failure(let refusal): return .refused(refusal)
         }
-        let timeout = min(order.timeout, definition.longestRun)
-        if let entry = entries[order.key] {
+        let timeout = min(request.timeout, definition.longestRun)
+        if let entry = entries[request.key] {
             return await state(of: entry, definition, variables, timeout: timeout)
         }
-        guard HookLedger.canHold(order.key) else {
+        guard HookLedger.canHold(request.key) else {
             return .refused(Refusal(.malformed, "the order's execution and step cannot be used as the name of a file"))
         }
         if isForgotten {
-            let entry = HookLedgerEntry(key: order.key, startedAt: Timestamp(milliseconds: 0))
+            let entry = HookLedgerEntry(key: request.key, startedAt: Timestamp(milliseconds: 0))
             return await state(of: entry, definition, variables, timeout: timeout)
         }
         let limits = CommandLimits(
@@ -109,7 +110,7 @@ package actor LocalHookRunner: HookRunner {
             starting: CommandLimits.patientStart
         )
         let command = Command(definition.command.words, environment: variables, user: definition.user)
-        return await run(CommandRun(command, limits: limits), order.key, output: output)
+        return await run(CommandRun(command, limits: limits), request.key, output: output)
     }
 
     private func stateAtEnd(of key: HookKey) async -> HookStatus.State {
@@ -150,7 +151,7 @@ package actor LocalHookRunner: HookRunner {
     ) async -> HookStatus.State {
         active[key] = ActiveRun()
         let state = await stateAfterRunning(command, key, output: output)
-        for order in active.removeValue(forKey: key)?.waiting ?? [] { order.resume(returning: state) }
+        for waiter in active.removeValue(forKey: key)?.waiting ?? [] { waiter.resume(returning: state) }
         return state
     }
 
@@ -174,8 +175,8 @@ package actor LocalHookRunner: HookRunner {
             command.stop()
         }
         scanner.finish()
-        let isOrdered = active[key]?.isStopped == true
-        guard let ledgerEnd = ledgerEnd(end, scanner, isOrdered: isOrdered) else { return .interrupted }
+        let wasRequested = active[key]?.isStopped == true
+        guard let ledgerEnd = ledgerEnd(end, scanner, wasRequested: wasRequested) else { return .interrupted }
         var ended = entry
         ended.end = ledgerEnd
         ended.printed = scanner.printed
@@ -184,7 +185,8 @@ package actor LocalHookRunner: HookRunner {
     }
 
     /// The final result; `nil` if it is unknown whether the hook took effect.
-    private func ledgerEnd(_ end: CommandEnd, _ scanner: HookOutputScanner, isOrdered: Bool) -> HookLedgerEntry.End? {
+    private func ledgerEnd(_ end: CommandEnd, _ scanner: HookOutputScanner, wasRequested: Bool) -> HookLedgerEntry.End?
+    {
         let reason = end == .exited(0) ? "" : scanner.reason
         let summary = end.summary(with: reason)
         switch end {
@@ -194,8 +196,8 @@ package actor LocalHookRunner: HookRunner {
             return .failed(exitCode: Int(code), summary: reason.isEmpty ? "it printed nothing" : reason)
         case .signalled(let signal): return .failed(exitCode: Self.signalBase + Int(signal), summary: summary)
         case .timedOut: return .timedOut
-        // Without an order to stop the hook, the agent itself is stopping; its successor will be asked.
-        case .stopped: return isOrdered ? .failed(exitCode: Self.signalBase + Int(SIGTERM), summary: summary) : nil
+        // Without a request to stop the hook, the agent itself is stopping; its successor will be asked.
+        case .stopped: return wasRequested ? .failed(exitCode: Self.signalBase + Int(SIGTERM), summary: summary) : nil
         case .notStarted: return .failed(exitCode: Self.commandNotFound, summary: summary)
         case .leftBehind: return nil
         }
@@ -221,7 +223,7 @@ package actor LocalHookRunner: HookRunner {
         }
     }
 
-    /// Forgets the oldest orders when there are too many. Those without a result stay.
+    /// Forgets the oldest requests when there are too many. Those without a result stay.
     private func prune() async {
         guard entries.count > Self.mostEntries else { return }
         let ended = entries.values.filter { $0.end != nil && active[$0.key] == nil }

@@ -50,4 +50,3 @@ extension PortError {
         self.init(failure.isPassing ? .outcomeUnknown : .rejected, "\(name): \(failure.message)")
     }
 }
-

@@ -14,7 +14,7 @@ struct AgentCapabilities {
     /// Those of the file, and the agent's own for databases, backups, parameters and services.
     let hooks: [HookName: HookDefinition]
     let checks: LocalCheckRunner
-    let supplies: ResourceMonitor
+    let resourceMonitor: ResourceMonitor
     let environment = ProcessInfo.processInfo.environment
     let databases: [DatabaseName: DatabaseDefinition]
     private let parameters: [ParameterName: ParameterDefinition]
@@ -22,7 +22,7 @@ struct AgentCapabilities {
 
     /// - Parameters:
     ///   - file: its contents.
-    ///   - path: the file itself, which the agent's own hooks read too.
+    ///   - path: the file itself, which the built-in hooks read too.
     /// - Throws: ``PortError/Code/rejected`` naming the key to correct.
     init(_ file: AgentConfiguration, in path: String) throws(PortError) {
         databases = try file.databaseDefinitions
@@ -30,19 +30,19 @@ struct AgentCapabilities {
         let (backups, hooks) = (try file.backupDefinitions, try file.hookDefinitions)
         services = try file.serviceDefinitions
         let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
-        let ownHooks = BuiltinActions(
+        let builtinActions = BuiltinActions(
             program: program ?? CommandLine.arguments[0],
             configuration: URL(filePath: path).path
         )
         self.hooks = hooks.merging(
-            ownHooks.definitions(
+            builtinActions.definitions(
                 databases: databases,
                 backups: backups,
                 parameters: parameters,
                 services: services
             )
         ) { first, _ in first }
-        supplies = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
+        resourceMonitor = ResourceMonitor(of: file.fencing.directories, databases: databases, environment: environment)
         checks = LocalCheckRunner(
             hooks: hooks,
             databases: databases,
@@ -53,7 +53,7 @@ struct AgentCapabilities {
         )
     }
 
-    /// Why the agent's own hooks would fail if they were ordered now, each by its name. It only looks, also at other services.
+    /// Why the built-in hooks would fail if they ran now, by hook name. It changes nothing, here or in other services.
     func findDefectsOfOwnHooks() async -> [HookName: String] {
         await BuiltinActions.defects(
             databases: databases,

@@ -14,7 +14,8 @@ import TLS
 
 /// holdfast-agent --check: tries what agent.yaml names, and starts nothing.
 ///
-/// An agent that runs by the same file is not disturbed: no fence is touched, no lock taken, and no controller told hello.
+/// An agent that runs with the same file is not disturbed: no fence is touched, no lock is taken, and no hello is sent
+/// to a controller.
 struct AgentCheck {
     private let path: String
     private let clock = SystemTime()
@@ -63,48 +64,49 @@ struct AgentCheck {
                 ControllerProbe(cluster: tls.cluster, tls: tls.context, clock: clock)
             )
         }
-        await tryEquipment(of: file, &report)
+        await checkCapabilities(of: file, &report)
         return !report.hasErrors
     }
 
     // MARK: Controllers
 
     private func controllers(at addresses: [NetworkAddress], _ probe: ControllerProbe) async -> [SetupFinding] {
-        let sights = await withTaskGroup(of: (NetworkAddress, Result<ControllerProbe.Sight, PortError>).self) { group in
+        let responses = await withTaskGroup(of: (NetworkAddress, Result<ControllerProbe.Sight, PortError>).self) {
+            group in
             for address in addresses {
                 group.addTask {
                     // Awaited first: optimised by Swift 6.3, a task's tuple is spoilt by an `await` within it.
-                    let sight: Result<ControllerProbe.Sight, PortError>
-                    do throws(PortError) { sight = .success(try await probe.look(at: address)) } catch {
-                        sight = .failure(error)
+                    let response: Result<ControllerProbe.Sight, PortError>
+                    do throws(PortError) { response = .success(try await probe.look(at: address)) } catch {
+                        response = .failure(error)
                     }
-                    return (address, sight)
+                    return (address, response)
                 }
             }
             return await group.reduce(into: [:]) { $0[$1.0] = $1.1 }
         }
         var seen: [ControllerID: NetworkAddress] = [:]
         return addresses.compactMap { address in
-            switch sights[address] {
-            case .success(let sight):
-                if let other = seen.updateValue(address, forKey: sight.controller) {
+            switch responses[address] {
+            case .success(let response):
+                if let other = seen.updateValue(address, forKey: response.controller) {
                     return .error(
-                        "controllers: \(other) and \(address) are both \(sight.controller): remove one of them"
+                        "controllers: \(other) and \(address) are both \(response.controller): remove one of them"
                     )
                 }
-                return finding(sight, at: address)
+                return finding(response, at: address)
             case .failure(let error): return .error("controllers: \(address): \(error.message)")
             case nil: return nil
             }
         }
     }
 
-    private func finding(_ sight: ControllerProbe.Sight, at address: NetworkAddress) -> SetupFinding {
-        let name = "controllers: \(address) is \(sight.controller) and lets this agent in"
-        let lead = sight.clockLead.components.seconds
-        // A controller of an older version tells a random time. With clocks so far apart, neither certificate would be valid.
+    private func finding(_ response: ControllerProbe.Sight, at address: NetworkAddress) -> SetupFinding {
+        let name = "controllers: \(address) is \(response.controller) and lets this agent in"
+        let lead = response.clockLead.components.seconds
+        // A controller of an older version sends a random time. With clocks so far apart, neither certificate would be valid.
         guard abs(lead) < 366 * 86_400 else { return .ok(name) }
-        // It tells whole seconds, and the handshake takes its time.
+        // It sends whole seconds, and the handshake takes time.
         guard abs(lead) > 5 else { return .ok("\(name); the clocks agree") }
         let difference = "\(Duration.seconds(abs(lead)).text) \(lead < 0 ? "behind" : "ahead of") this host's"
         return .warning("\(name), but its clock is \(difference): synchronise both, for example with chrony")
@@ -112,7 +114,7 @@ struct AgentCheck {
 
     // MARK: Fences, hooks and what else runbooks use
 
-    private func tryEquipment(of file: AgentConfiguration, _ report: inout SetupReport) async {
+    private func checkCapabilities(of file: AgentConfiguration, _ report: inout SetupReport) async {
         let supervision = await file.supervision(watchdog: nil)
         for (application, definition) in (file.fencing.fences ?? [:]).sorted(by: { $0.key < $1.key }) {
             await report.add { () async throws(PortError) in
@@ -144,8 +146,8 @@ struct AgentCheck {
                 findings.append(await parameter.finding(named: name))
             }
             for (name, service) in try file.serviceDefinitions.sorted(by: { $0.key < $1.key }) {
-                let order = ServiceRequest(name, [:], environment: environment) { _ in }
-                findings.append(await service.finding(of: order))
+                let request = ServiceRequest(name, [:], environment: environment) { _ in }
+                findings.append(await service.finding(of: request))
             }
             return findings
         }

@@ -12,12 +12,12 @@ import TLS
 
 /// Takes up a changed agent.yaml while the agent works (SIGHUP): all of it, or nothing if there is a mistake in it.
 ///
-/// Fences can only be added. One that is there may hold a lease, and what it has opened, only the same definition surely closes:
-/// with another port, the rules for the old one would be gone, and writes would go on there after the end of the lease. So a fence
-/// that the file changes or no longer has stays as it is until the agent is restarted. A new one has opened nothing yet, and begins
-/// closed like every fence of an agent that starts.
+/// Fences can only be added. An existing one may hold a lease, and only the same definition reliably closes what it has
+/// opened: with another port, the rules for the old one would be gone, and writes would continue there after the lease
+/// ends. So a fence that the file changes or removes stays as it is until the agent is restarted. A new one has opened
+/// nothing yet, and starts closed like every fence of a starting agent.
 actor AgentReload {
-    /// What goes on over a reload.
+    /// What survives a reload.
     struct Parts {
         let identity: CertifiedAgent
         let agent: Agent
@@ -30,8 +30,8 @@ actor AgentReload {
     private var present: AgentConfiguration
     private var hello: AgentHello
     private var fences: [any Fence]
-    private var equipment: AgentCapabilities
-    /// Of the agent's own hooks, and of the commands in its file.
+    private var capabilities: AgentCapabilities
+    /// Of the built-in hooks, and of the commands in its file.
     private var hookDefects: [HookName: String] = [:]
     private var commandDefects: [HookName: String] = [:]
     private var audits: [ApplicationID: FenceAudit]?
@@ -39,8 +39,8 @@ actor AgentReload {
     private var databases: [DatabaseDescription] = []
     private var supplyWatch = ResourceTracker()
     private var shortages: [Shortage] = []
-    /// When hooks are looked at again.
-    private var nextLook = ContinuousClock.now
+    /// When hooks are checked again.
+    private var nextCheck = ContinuousClock.now
     private let path: String
     private let parts: Parts
     private let logger: Logger
@@ -50,14 +50,14 @@ actor AgentReload {
         in path: String,
         _ parts: Parts,
         fences: [any Fence],
-        equipment: AgentCapabilities,
+        capabilities: AgentCapabilities,
         hello: AgentHello,
         _ logger: Logger
     ) {
         present = file
         self.hello = hello
         self.fences = fences
-        self.equipment = equipment
+        self.capabilities = capabilities
         self.path = path
         self.parts = parts
         self.logger = logger
@@ -83,7 +83,7 @@ actor AgentReload {
         }
         // An agent that starts by this file must find no mistake either.
         _ = try (file.controllerAddresses, file.statusAddress)
-        let equipment = try AgentCapabilities(file, in: path)
+        let capabilities = try AgentCapabilities(file, in: path)
         var newer = file
         let waiting = newer.keepWhatARestartChanges(of: present)
         let supervision = await newer.supervision(watchdog: ServiceNotifier().watchdogInterval)
@@ -94,14 +94,18 @@ actor AgentReload {
         try parts.client.reloadTLS(certificates.mutualTLS)
         // From here on nothing can fail.
         present = newer
-        parts.hooks.adopt(equipment.hooks)
+        parts.hooks.adopt(capabilities.hooks)
         fences += added
-        self.equipment = equipment
-        (nextLook, audits) = (.now, nil)
+        self.capabilities = capabilities
+        (nextCheck, audits) = (.now, nil)
         introduce()
-        let promotions = equipment.promotions(behind: newer.fencing.fences ?? [:])
-        await parts.agent.adopt(checks: equipment.checks.knowing(parts.status), fences: added, promotions: promotions)
-        equipment.reportDefects(to: logger)
+        let promotions = capabilities.promotions(behind: newer.fencing.fences ?? [:])
+        await parts.agent.adopt(
+            checks: capabilities.checks.knowing(parts.status),
+            fences: added,
+            promotions: promotions
+        )
+        capabilities.reportDefects(to: logger)
         logger.reportDefects(of: added)
         logger.notice("configuration reloaded", metadata: ["new_fences": "\(added.map(\.description.application))"])
         guard !waiting.isEmpty else { return }
@@ -111,17 +115,17 @@ actor AgentReload {
         )
     }
 
-    /// Tells controllers when a fence can be used, or no longer can: one in a database depends on what is installed there.
+    /// Notifies controllers when a fence becomes usable or unusable: a fence in a database depends on what is installed there.
     func keepFencesKnown() async throws {
         while true {
-            // A person may just have saved the file of a hook, with an editor of Windows.
-            commandDefects = await DedicatedThread.run { [equipment] in equipment.defectsOfCommands }
+            // An operator may just have saved a hook's file with a Windows editor.
+            commandDefects = await DedicatedThread.run { [capabilities] in capabilities.defectsOfCommands }
             try await Task.sleep(for: .seconds(5))
             introduce()
         }
     }
 
-    /// Tells them who can bypass a fence, and of a server that has committed behind one.
+    /// Reports who can bypass a fence, and any server that has committed behind one.
     func keepFencesVerified() async throws {
         while true {
             let audits = audits ?? makeAudits()
@@ -148,8 +152,8 @@ actor AgentReload {
                 FenceAudit(
                     of: fence,
                     $0,
-                    databases: equipment.databases,
-                    environment: equipment.environment,
+                    databases: capabilities.databases,
+                    environment: capabilities.environment,
                     guarding: guarding
                 )
             }
@@ -177,10 +181,10 @@ actor AgentReload {
         introduce()
     }
 
-    /// Tells them which databases take writes. A move has succeeded only when those of its target do.
+    /// Reports which databases accept writes. A move has succeeded only when those of its target do.
     func keepDatabasesKnown() async throws {
         while true {
-            databases = Array(await equipment.describeDatabases().prefix(Self.mostDefects))
+            databases = Array(await capabilities.describeDatabases().prefix(Self.mostDefects))
             introduce()
             try await Task.sleep(for: .seconds(2))
         }
@@ -190,30 +194,30 @@ actor AgentReload {
     func keepStreamsKnown() async throws {
         while true {
             try await Task.sleep(for: .seconds(5))
-            await equipment.checks.diagnoseReplication()
+            await capabilities.checks.diagnoseReplication()
         }
     }
 
-    /// Tells them what runs out on this host.
+    /// Reports which resources of this host are running low.
     func keepShortagesKnown() async throws {
         while true {
-            let supplies = await equipment.supplies.supplies()
-            parts.status.show(supplies)
-            shortages = Array(supplyWatch.shortages(of: supplies).prefix(Self.mostDefects))
+            let resources = await capabilities.resourceMonitor.sample()
+            parts.status.show(resources)
+            shortages = Array(supplyWatch.shortages(of: resources).prefix(Self.mostDefects))
             introduce()
-            // A person may be about to make room.
+            // An operator may be about to free some.
             try await Task.sleep(for: .seconds(shortages.isEmpty ? 30 : 5))
         }
     }
 
-    /// Tells them what people have to correct: hooks that may lack a right or a replica.
+    /// Reports what operators have to correct: hooks that may lack a permission or a replica.
     func keepDefectsKnown() async throws {
         while true {
-            if ContinuousClock.now >= nextLook {
-                nextLook = .now + .seconds(1800)
-                hookDefects = await equipment.findDefectsOfOwnHooks()
-                // A person may be about to remove the cause, and planned moves are refused until it is known to be gone.
-                if !hookDefects.isEmpty { nextLook = min(nextLook, .now + .seconds(10)) }
+            if ContinuousClock.now >= nextCheck {
+                nextCheck = .now + .seconds(1800)
+                hookDefects = await capabilities.findDefectsOfOwnHooks()
+                // An operator may be about to remove the cause, and planned moves are refused until it is known to be gone.
+                if !hookDefects.isEmpty { nextCheck = min(nextCheck, .now + .seconds(10)) }
                 introduce()
             }
             try await Task.sleep(for: .seconds(5))
@@ -223,7 +227,7 @@ actor AgentReload {
     /// A hello has at most 64 KiB.
     private static let mostDefects = 64
 
-    /// Controllers order only hooks, and grant leases only to fences, that they have heard of.
+    /// Controllers run only hooks, and grant leases only to fences, that they know about.
     private func introduce() {
         var changed = hello
         changed.hooks = parts.hooks.hooks

@@ -8,7 +8,7 @@ import Glibc
 import Ports
 import Program
 
-/// holdfast-agent backup: the agent's own hooks for backups of its region, also by hand.
+/// holdfast-agent backup: the built-in hooks for backups of its region, also for manual use.
 struct BackupCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backup",
@@ -42,13 +42,15 @@ struct BackupTestCommand: AsyncParsableCommand {
         guard let definition = definitions[backup] else {
             throw PortError(.rejected, "\(config) defines no backups \(backup)")
         }
-        let queries = query + orderedQueries
+        let queries = query + stepQueries
         let driver = definition.makeDriver(named: backup)
-        try await unlessStopped { try await driver.testRestore(queries: queries, noting: directories, print: StepOutput.say) }
+        try await unlessStopped {
+            try await driver.testRestore(queries: queries, noting: directories, print: StepOutput.say)
+        }
     }
 
     /// The queries of the step, where it runs for one.
-    private var orderedQueries: [String] {
+    private var stepQueries: [String] {
         let environment = ProcessInfo.processInfo.environment
         let names = (1...).lazy.map { "HOLDFAST_\(BackupName.query.uppercased())\($0)" }
         return names.map { environment[$0] }.prefix { $0 != nil }.compactMap { $0 }

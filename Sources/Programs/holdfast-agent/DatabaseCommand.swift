@@ -9,7 +9,7 @@ import FoundationEssentials
 import Glibc
 import Ports
 
-/// holdfast-agent database: the agent's own hooks for databases of its host, also by hand.
+/// holdfast-agent database: the built-in hooks for databases of its host, also for manual use.
 struct DatabaseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "database",
@@ -150,7 +150,10 @@ struct DatabaseOptions: ParsableArguments {
         }
         let environment = ProcessInfo.processInfo.environment
         let request = DatabaseRequest(origin: HookOrigin(environment), directories: directories, print: StepOutput.say)
-        return try definition.makeDriver(named: database, environment: environment).work(try operation(environment), for: request)
+        return try definition.makeDriver(named: database, environment: environment).work(
+            try operation(environment),
+            for: request
+        )
     }
 }
 

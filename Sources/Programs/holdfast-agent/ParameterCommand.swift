@@ -5,7 +5,7 @@ import Domain
 import FoundationEssentials
 import Ports
 
-/// holdfast-agent parameter: the agent's own hooks for parameters of applications, also by hand.
+/// holdfast-agent parameter: the built-in hooks for parameters of applications, also for manual use.
 struct ParameterCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "parameter",

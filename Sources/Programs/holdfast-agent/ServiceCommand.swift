@@ -6,7 +6,7 @@ import FoundationEssentials
 import Glibc
 import Ports
 
-/// holdfast-agent service: the agent's own hooks for services of applications, also by hand.
+/// holdfast-agent service: the built-in hooks for services of applications, also for manual use.
 struct ServiceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "service",
@@ -142,22 +142,22 @@ struct ServiceWorkOptions: ParsableArguments {
 
     /// - Parameters:
     ///   - action: what to do.
-    ///   - settings: what a person has asked for; a step of a runbook passes it in the environment.
+    ///   - settings: what an operator has asked for; a step of a runbook passes it in the environment.
     /// - Throws: why it is not done.
     func run(_ action: ServiceAction, _ settings: [String: String] = [:]) async throws {
-        // It goes on even when its output is no longer read.
+        // It continues even when its output is no longer read.
         signal(SIGPIPE, SIG_IGN)
         let definitions = try AgentConfiguration.read(config) { file throws(PortError) in try file.serviceDefinitions }
         guard let definition = definitions[service] else {
             throw PortError(.rejected, "\(config) defines no service \(service)")
         }
-        let order = ServiceRequest(
+        let request = ServiceRequest(
             service,
             settings,
             environment: ProcessInfo.processInfo.environment,
             print: StepOutput.say
         )
-        let work = try definition.work(action, by: order)
+        let work = try definition.work(action, by: request)
         guard question.inspect else { return try await work.run() }
         try await question.end { try await work.isDone() }
     }

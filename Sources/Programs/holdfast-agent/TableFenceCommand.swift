@@ -3,7 +3,7 @@ import Domain
 import Ports
 import PostgreSQL
 
-/// holdfast-agent fence: the fence in a database, for people who set it up.
+/// holdfast-agent fence: the fence in a database, for the operators who set it up.
 struct TableFenceCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "fence",
@@ -55,7 +55,7 @@ struct InstallFenceCommand: AsyncParsableCommand {
         for name in names {
             print("database \(name):")
             let setup = server.setup(in: name)
-            // Only a marked one is opened by agents; until their first order it refuses nothing.
+            // Agents open only a marked one; until their first command it refuses nothing.
             try install(by: setup, as: "the superuser", for: server.agentRole)
             try setup.mark(for: database.application, operatedBy: server.agentRole)
             try FenceStatusCommand.show(try setup.look(), of: database.application)
@@ -86,22 +86,22 @@ struct FenceStatusCommand: AsyncParsableCommand {
     }
 
     /// - Throws: with exit code 1 where the fence does not cover everything.
-    static func show(_ sight: TableFenceSetup.Sight, of application: ApplicationID) throws {
-        guard sight.isInstalled else {
-            print("the database \(sight.database) has no fence: run holdfast-agent fence install \(application)")
+    static func show(_ status: TableFenceSetup.Sight, of application: ApplicationID) throws {
+        guard status.isInstalled else {
+            print("the database \(status.database) has no fence: run holdfast-agent fence install \(application)")
             throw ExitCode(1)
         }
-        guard sight.tableCount > 0 else {
-            print("the database \(sight.database) has no tables: does dsn_file name that of the application?")
+        guard status.tableCount > 0 else {
+            print("the database \(status.database) has no tables: does dsn_file name that of the application?")
             throw ExitCode(1)
         }
-        print("\(sight.tableCount - sight.tablesWithout.count) of \(sight.tableCount) tables have the fence")
-        let writes = sight.permission.map { rest in
+        print("\(status.tableCount - status.tablesWithout.count) of \(status.tableCount) tables have the fence")
+        let writes = status.permission.map { rest in
             rest > .seconds(86_400) ? "permitted until an agent starts with this fence" : "permitted for \(rest.text)"
         }
         print("writes are \(writes ?? "refused")")
-        for gap in sight.gaps { print("warning: \(gap)") }
-        guard sight.tablesWithout.isEmpty, sight.isCurrent else { throw ExitCode(1) }
+        for gap in status.gaps { print("warning: \(gap)") }
+        guard status.tablesWithout.isEmpty, status.isCurrent else { throw ExitCode(1) }
     }
 }
 

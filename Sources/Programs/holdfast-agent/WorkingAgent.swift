@@ -40,13 +40,13 @@ struct WorkingAgent {
         let memory = LeaseStateFiles(file.fencing.directories)
         let recollection = try await memory.recall()
         try file.fencing.keep()
-        let equipment = try AgentCapabilities(file, in: path)
-        equipment.reportDefects(to: logger)
+        let capabilities = try AgentCapabilities(file, in: path)
+        capabilities.reportDefects(to: logger)
         if let defect = await HostView.defect() {
             logger.error("hooks do not reach the host", metadata: ["reason": "\(defect)"])
         }
         let hooks = try await LocalHookRunner(
-            definitions: equipment.hooks,
+            definitions: capabilities.hooks,
             ledger: file.fencing.directories.state + "/hooks",
             log: logger
         )
@@ -85,13 +85,13 @@ struct WorkingAgent {
             ports: AgentPorts(
                 time: leaseThread,
                 link: client,
-                checks: equipment.checks.knowing(status),
+                checks: capabilities.checks.knowing(status),
                 fences: fences,
                 hooks: hooks,
                 memory: memory,
                 status: status,
                 supervisor: manager,
-                promotions: equipment.promotions(behind: file.fencing.fences ?? [:]),
+                promotions: capabilities.promotions(behind: file.fencing.fences ?? [:]),
                 workExecutor: globalConcurrentExecutor
             ),
             logger: logger
@@ -102,7 +102,7 @@ struct WorkingAgent {
             in: path,
             AgentReload.Parts(identity: identity, agent: agent, client: client, hooks: hooks, status: status),
             fences: fences,
-            equipment: equipment,
+            capabilities: capabilities,
             hello: hello,
             logger
         )

@@ -4,7 +4,6 @@ import Testing
 @testable import Driver
 @testable import PostgresDriver
 
-
 /// What is made of backups, by their times and sizes.
 struct BackupInventoryTests {
     /// Minutes.

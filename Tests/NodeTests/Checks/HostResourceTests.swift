@@ -35,10 +35,10 @@ import Testing
         let directories = AgentDirectories(state: scratch.file("state"), runtime: scratch.file("run"))
         let supplies = ResourceMonitor(of: directories, databases: [:], environment: [:])
         var watch = ResourceTracker()
-        let before = watch.shortages(of: await supplies.supplies())
+        let before = watch.shortages(of: await supplies.sample())
         #expect(before.isEmpty)
         try small.fill()
-        let found = watch.shortages(of: await supplies.supplies())
+        let found = watch.shortages(of: await supplies.sample())
         #expect(found.map(\.subject) == ["the disk of \(directories.state)"])
         #expect(found.first?.text.hasPrefix("nothing is left: ") == true, "\(found)")
     }

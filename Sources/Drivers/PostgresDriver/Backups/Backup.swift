@@ -4,7 +4,7 @@ import Host
 
 /// One complete backup, as its files describe it.
 struct Backup: Hashable, Sendable {
-    /// The part of the server's log that it needs.
+    /// The part of the server's WAL that it needs.
     struct Log: Hashable, Sendable {
         var timeline: Int
         var start: LogPosition
@@ -13,7 +13,7 @@ struct Backup: Hashable, Sendable {
     enum Kind: Hashable, Sendable {
         case full
         /// It contains only the changes since another backup began, and cannot be restored without that one (PostgreSQL
-        /// 17, 25.3.3); `nil` where its label cannot be read.
+        /// 17, 25.3.3); `nil` if its label cannot be read.
         case incremental(since: Log?)
     }
 
@@ -23,7 +23,7 @@ struct Backup: Hashable, Sendable {
     /// When its last file was written.
     var end: Timestamp
     var bytes: Int64
-    /// `nil` where it is not a base backup of PostgreSQL.
+    /// `nil` if it is not a base backup of PostgreSQL.
     var log: Log?
     /// Whether it has a file ``sums``.
     var hasSums = false
@@ -68,7 +68,7 @@ struct BackupManifest: Hashable {
         self.init(begin: begin, isIncremental: isIncremental, end: end)
     }
 
-    /// Reads its end, ``tail`` bytes of it; `nil` if that does not show which log the backup needs.
+    /// Reads its end, ``tail`` bytes of it; `nil` if that does not show which WAL the backup needs.
     init?(begin: Timestamp, isIncremental: Bool, end: [UInt8]) {
         guard let log = Self.log(in: String(decoding: end, as: UTF8.self)) else { return nil }
         (self.begin, self.log, self.isIncremental) = (begin, log, isIncremental)
@@ -97,7 +97,7 @@ struct BackupManifest: Hashable {
         return (begin, lines.contains { $0.contains("/INCREMENTAL.") })
     }
 
-    /// A backup of a standby may span a promotion. It needs the log from the first of its ranges on.
+    /// A backup of a standby may span a promotion. It needs the WAL from the first of its ranges on.
     private static func log(in end: String) -> Backup.Log? {
         end.split(separator: "\n").compactMap { line -> Backup.Log? in
             guard let timeline = value(of: "Timeline", in: line).flatMap({ Int($0) }),
@@ -120,8 +120,7 @@ extension Backup.Log {
     /// The files that begin with the label of a backup, where they are not compressed.
     static let labels = ["backup_label", "base.tar"]
 
-    /// Where the predecessor of an incremental backup began, according to its label; `nil` where the label does not
-    /// tell.
+    /// Where the predecessor of an incremental backup began, according to its label; `nil` if the label does not say.
     init?(before label: String) {
         func value(_ name: String) -> String? {
             label.firstRange(of: "INCREMENTAL FROM \(name): ").map {

@@ -1,25 +1,25 @@
 import Driver
 import Domain
 
-/// What one look finds of the backups of a region.
+/// The backups of a region, as one scan finds them.
 struct BackupInventory: Hashable, Sendable {
-    /// What a server's archived log adds to its backups.
+    /// What a server's archived WAL adds to its backups.
     struct Log: Hashable, Sendable {
         /// When the last segment that continues the newest backup was archived; `nil` if there is none yet.
         var reaches: Timestamp?
-        /// The oldest backup from which the log is complete to its end.
+        /// The oldest backup from which the WAL is complete to its end.
         var oldest: Backup?
         /// The newest segment that is missing although later ones exist.
         var gap: String?
-        /// `nil` while no log is archived.
-        var archive: LogArchive?
+        /// `nil` while no WAL is archived.
+        var archive: WALArchive?
     }
 
     /// The complete ones, the oldest first.
     var whole: [Backup]
     /// Those that are being written, or were interrupted.
     var unfinished: [String]
-    /// `nil` where no log is archived.
+    /// `nil` if no WAL is archived.
     var log: Log?
 
     /// An incremental backup counts only with its whole chain of predecessors. Where its label cannot be read, at least
@@ -54,7 +54,7 @@ struct BackupInventory: Hashable, Sendable {
     }
 
     /// What would have been lost just before a backup was complete, at the better of the last two times: a single late
-    /// backup is over, but two in a row show how they are made. Where the log is archived, this does not matter.
+    /// backup is over, but two in a row show how they are made. Where the WAL is archived, this does not matter.
     var usualLoss: Duration? {
         guard log == nil, whole.count > 2 else { return nil }
         return zip(whole, whole.dropFirst()).suffix(2).map { $1.end - $0.begin }.min()
@@ -130,9 +130,9 @@ extension BackupInventory.Log {
     ///   - backups: the complete ones, the oldest first.
     ///   - time: when a segment was archived.
     init(
-        _ archive: LogArchive?,
+        _ archive: WALArchive?,
         after backups: [Backup],
-        time: (LogArchive, LogArchive.Segment) -> Timestamp?
+        time: (WALArchive, WALArchive.Segment) -> Timestamp?
     ) {
         self.archive = archive
         guard let archive else { return }
@@ -148,7 +148,7 @@ extension Duration {
 }
 
 extension Int64 {
-    /// For people, in the unit with the fewest digits.
+    /// For display, in the unit with the fewest digits.
     var asSize: String {
         let units = ["bytes", "kB", "MB", "GB", "TB"]
         var (size, unit) = (self, 0)

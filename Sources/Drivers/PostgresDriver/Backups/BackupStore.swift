@@ -8,22 +8,22 @@ import HTTP
 import Host
 import Ports
 
-/// Where backups are kept, with the log that continues them.
+/// Where backups are kept, with the WAL that continues them.
 protocol BackupStore: Sendable {
-    /// For people.
+    /// For display.
     var description: String { get }
 
     /// What is there now, or why that is unknown. It always returns in time.
-    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault>
+    func scan(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault>
 
-    /// Where programs of this host can read the backup; `nil` where it must be fetched first.
+    /// Where programs of this host can read the backup; `nil` if it must be fetched first.
     func path(of backup: Backup) -> String?
 
-    /// Makes the backup readable, with as much of the archived log as its restore needs.
+    /// Makes the backup readable, with as much of the archived WAL as its restore needs.
     ///
     /// - Parameters:
-    ///   - backup: one that a look has found.
-    ///   - archive: the log that a look has found.
+    ///   - backup: one that a scan has found.
+    ///   - archive: the WAL archive that a scan has found.
     ///   - scratch: a temporary directory for this only.
     ///   - user: the owner of that directory, who will read the backup.
     ///   - print: receives lines about the progress.
@@ -31,7 +31,7 @@ protocol BackupStore: Sendable {
     /// - Throws: why there is no complete copy.
     func fetch(
         _ backup: Backup,
-        _ archive: LogArchive?,
+        _ archive: WALArchive?,
         into scratch: String,
         for user: String,
         print: @escaping @Sendable (String) -> Void
@@ -41,7 +41,7 @@ protocol BackupStore: Sendable {
 /// A backup as programs of this host can read it.
 struct ReadableBackup: Hashable {
     var path: String
-    /// The directory of the archived log.
+    /// The directory of the archived WAL.
     var log: String?
 }
 
@@ -79,7 +79,7 @@ package struct PostgresBackups: BackupDriver {
 
     package func judge(by limits: BackupLimits, within limit: Duration) async -> Result<BackupJudgement, BackupFault> {
         let now = clock.wall
-        return await store.look(at: now, within: limit).map { BackupJudgement($0, by: limits, at: now) }
+        return await store.scan(at: now, within: limit).map { BackupJudgement($0, by: limits, at: now) }
     }
 
     package var restoreDefect: String? { nil }
@@ -94,11 +94,11 @@ package struct PostgresBackups: BackupDriver {
 }
 
 extension BackupJudgement {
-    fileprivate init(_ sight: BackupInventory, by limits: BackupLimits, at now: Timestamp) {
+    fileprivate init(_ inventory: BackupInventory, by limits: BackupLimits, at now: Timestamp) {
         self.init(
-            complaints: sight.complaints(by: limits, at: now),
-            summary: sight.summary(at: now),
-            figures: sight.figures(at: now)
+            complaints: inventory.complaints(by: limits, at: now),
+            summary: inventory.summary(at: now),
+            figures: inventory.figures(at: now)
         )
     }
 }

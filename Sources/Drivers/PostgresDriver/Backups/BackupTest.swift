@@ -39,20 +39,20 @@ package struct BackupTest: Sendable {
 
     /// - Throws: ``PortError/Code/rejected``, with the reason why the backup is unusable or could not be tested.
     package func run() async throws(PortError) {
-        let sight: BackupInventory
+        let inventory: BackupInventory
         do throws(BackupFault) {
-            sight = try await store.look(at: clock.wall, within: CommandLimits.day).get()
+            inventory = try await store.scan(at: clock.wall, within: CommandLimits.day).get()
         } catch {
             throw PortError(.rejected, error.message)
         }
         // Only files that `pg_basebackup` has made are restored.
-        guard let newest = sight.whole.last(where: { $0.kind == .full }) else {
-            throw PortError(.rejected, "there is no complete backup in \(store.description): \(reason(for: sight))")
+        guard let newest = inventory.whole.last(where: { $0.kind == .full }) else {
+            throw PortError(.rejected, "there is no complete backup in \(store.description): \(reason(for: inventory))")
         }
         print("testing \(newest.name), \(newest.bytes.asSize)")
-        if newest != sight.whole.last { print("the incremental backups since then are not tested") }
+        if newest != inventory.whole.last { print("the incremental backups since then are not tested") }
         if let log = newest.log {
-            try await restore(newest, log, sight.log?.archive)
+            try await restore(newest, log, inventory.log?.archive)
         } else {
             try await compareSums(of: newest)
         }
@@ -61,8 +61,8 @@ package struct BackupTest: Sendable {
     }
 
     /// Why no entry is a complete backup.
-    private func reason(for sight: BackupInventory) -> String {
-        if let last = sight.unfinished.max() {
+    private func reason(for inventory: BackupInventory) -> String {
+        if let last = inventory.unfinished.max() {
             return
                 "\(last) is still changing, cannot be read at once, or lacks the \(BackupManifest.name) that comes last"
         }
@@ -88,14 +88,14 @@ package struct BackupTest: Sendable {
     private func compareSums(of backup: Backup, in path: String) async throws(PortError) {
         let script = #"cd "$1" && exec sha256sum --check --strict --quiet "$2""#
         let command = Command(["sh", "-c", script, "sh", path, Backup.sums])
-        let (end, lastWords) = await ScratchPrograms.end(of: command)
-        guard end == .exited(0) else { throw PortError(.rejected, "\(backup.name): \(end.summary(with: lastWords))") }
+        let (end, lastLine) = await ScratchPrograms.end(of: command)
+        guard end == .exited(0) else { throw PortError(.rejected, "\(backup.name): \(end.summary(with: lastLine))") }
         print("every file matches \(Backup.sums)")
     }
 
     // MARK: A server
 
-    private func restore(_ backup: Backup, _ log: Backup.Log, _ archive: LogArchive?) async throws(PortError) {
+    private func restore(_ backup: Backup, _ log: Backup.Log, _ archive: WALArchive?) async throws(PortError) {
         let last = try lastSegment(of: archive, from: log)
         try await inScratch(for: backup) { scratch, definition throws(PortError) in
             let start = clock.instant
@@ -116,9 +116,9 @@ package struct BackupTest: Sendable {
         }
     }
 
-    /// The last segment of the archived log that must be applied, where a log is archived.
+    /// The last segment of the archived WAL that must be applied, where WAL is archived.
     private func lastSegment(
-        of archive: LogArchive?,
+        of archive: WALArchive?,
         from log: Backup.Log
     ) throws(PortError) -> (name: String, start: LogPosition)? {
         guard let archive else { return nil }
@@ -132,7 +132,7 @@ package struct BackupTest: Sendable {
         return run.last.map { (archive.name(of: $0), archive.start(of: $0)) }
     }
 
-    /// The time of the last transaction that was restored from the log.
+    /// The time of the last transaction that was restored from the WAL.
     private func ask(
         _ server: RestoredServer,
         after last: (name: String, start: LogPosition)?
@@ -182,13 +182,13 @@ package struct BackupTest: Sendable {
         }
         defer { lock.release() }
         try await clear(scratch, owner)
-        let room = FreeSpace(path: parent)
+        let space = FreeSpace(path: parent)
         // Fetched files are there twice.
-        try room.require(store.path(of: backup) == nil ? backup.bytes * 2 : backup.bytes)
+        try space.require(store.path(of: backup) == nil ? backup.bytes * 2 : backup.bytes)
         try await owner.run(["mkdir", "-m", "700", scratch])
         let result: Result<Void, PortError>
         do throws(PortError) {
-            try await room.bound { () async throws(PortError) in try await work(scratch, definition) }
+            try await space.bound { () async throws(PortError) in try await work(scratch, definition) }
             result = .success(())
         } catch {
             result = .failure(error)
@@ -240,7 +240,7 @@ struct FreeSpace: Sendable {
         try result.get()
     }
 
-    /// Why it cannot go on.
+    /// Why it cannot continue.
     private func exhaustion() async -> PortError {
         while (try? await Task.sleep(for: .seconds(1))) != nil {
             do throws(PortError) { try require() } catch { return error }

@@ -12,7 +12,7 @@ import Synchronization
 final class LocalBackups: BackupStore {
     private struct Memory {
         var known: [String: BackupDirectory.Known] = [:]
-        /// Since when a look waits for the disk. A second one would only wait too.
+        /// Since when a scan has been waiting for the disk. A second one would only wait too.
         var waitingSince: Timestamp?
     }
 
@@ -24,7 +24,7 @@ final class LocalBackups: BackupStore {
     var description: String { directory.directory }
 
     /// It returns in time even where the disk does not answer.
-    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
+    func scan(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
         let before = memory.withLock { memory in
             defer { memory.waitingSince = memory.waitingSince ?? now }
             return memory
@@ -37,7 +37,7 @@ final class LocalBackups: BackupStore {
         let answer = OneShot<Result<BackupInventory, BackupFault>>()
         DedicatedThread.start { [self] in
             var known = before.known
-            let seen = Result { () throws(BackupFault) in try directory.look(at: now, &known) }
+            let seen = Result { () throws(BackupFault) in try directory.scan(at: now, &known) }
             memory.withLock { $0 = Memory(known: known) }
             answer.fulfil(seen)
         }
@@ -59,7 +59,7 @@ final class LocalBackups: BackupStore {
 
     func fetch(
         _ backup: Backup,
-        _ archive: LogArchive?,
+        _ archive: WALArchive?,
         into scratch: String,
         for user: String,
         print: @escaping @Sendable (String) -> Void
@@ -78,36 +78,36 @@ struct BackupDirectory: Sendable {
 
     let definition: BackupDefinition
     let directory: String
-    /// Where the log is archived; `nil` where it is not.
+    /// Where the WAL is archived; `nil` if it is not.
     let log: String?
 
     /// - Parameters:
     ///   - now: the time.
-    ///   - known: what the last look found; replaced by what this one finds.
+    ///   - known: what the last scan found; replaced by what this one finds.
     /// - Returns: the backups.
     /// - Throws: why the backups cannot be judged.
-    func look(at now: Timestamp, _ known: inout [String: Known]) throws(BackupFault) -> BackupInventory {
+    func scan(at now: Timestamp, _ known: inout [String: Known]) throws(BackupFault) -> BackupInventory {
         let names = try Self.names(in: directory).filter(definition.isMeant)
-        var sight = BackupInventory(whole: [], unfinished: [])
+        var inventory = BackupInventory(whole: [], unfinished: [])
         var standing: [String: Known] = [:]
         for name in names.sorted() {
             // A link leads to a backup that is counted by its own name, or that is gone.
             guard let top = FileTree(at: path(of: name), isWhole: false) else { continue }
             let old = known[name].flatMap { $0.top == top ? $0.backup : nil }
             guard let backup = old ?? FileTree(at: path(of: name)).flatMap({ backup(name, $0, at: now) }) else {
-                sight.unfinished.append(name)
+                inventory.unfinished.append(name)
                 continue
             }
-            sight.whole.append(backup)
+            inventory.whole.append(backup)
             if top.isDirectory, now - backup.end >= Backup.unchanging {
                 standing[name] = Known(top: top, backup: backup)
             }
         }
         known = standing
-        sight.whole.sort()
-        sight.leaveOutBrokenChains()
-        sight.log = try log(from: sight.whole)
-        return sight
+        inventory.whole.sort()
+        inventory.leaveOutBrokenChains()
+        inventory.log = try log(from: inventory.whole)
+        return inventory
     }
 
     func path(of name: String) -> String { "\(directory)/\(name)" }
@@ -132,7 +132,7 @@ struct BackupDirectory: Sendable {
         return files.contains(where: Backup.isOfDatabase) ? nil : backup
     }
 
-    // MARK: The log
+    // MARK: The WAL
 
     private func log(from backups: [Backup]) throws(BackupFault) -> BackupInventory.Log? {
         guard let directory = self.log else { return nil }
@@ -141,18 +141,18 @@ struct BackupDirectory: Sendable {
         }
     }
 
-    /// The archived log; `nil` while there is none.
-    private func archive(in directory: String) throws(BackupFault) -> LogArchive? {
+    /// The archived WAL; `nil` while there is none.
+    private func archive(in directory: String) throws(BackupFault) -> WALArchive? {
         var names = try Self.names(in: directory)
-        let segments = names.filter(LogArchive.isSegment).sorted()
+        let segments = names.filter(WALArchive.isSegment).sorted()
         func bytes(_ name: String) -> Int64 { FileTree(at: "\(directory)/\(name)")?.bytes ?? 0 }
         guard let first = segments.first, let newest = segments.last else { return nil }
         let size = bytes(first)
-        guard LogArchive.segmentSizes.contains(size) else { return nil }
+        guard WALArchive.segmentSizes.contains(size) else { return nil }
         // It may still be on its way into the archive.
         if bytes(newest) < size { names.removeAll { $0 == newest } }
-        return LogArchive(names, segmentBytes: UInt64(size)) { timeline in
-            TextFile.read("\(directory)/\(LogArchive.history(of: timeline))")
+        return WALArchive(names, segmentBytes: UInt64(size)) { timeline in
+            TextFile.read("\(directory)/\(WALArchive.history(of: timeline))")
         }
     }
 

@@ -8,7 +8,7 @@ struct ScratchServer: Sendable {
     /// PostgreSQL's own program, with the place of the data.
     let command: Command
 
-    /// Starts it, waits until it has applied the log and accepts connections, does the work, and stops it.
+    /// Starts it, waits until it has applied the WAL and accepts connections, does the work, and stops it.
     ///
     /// - Throws: the server's message where it does not start.
     func run<Value: Sendable>(
@@ -34,7 +34,7 @@ struct ScratchServer: Sendable {
         return try result.get()
     }
 
-    /// Its settings: little memory, only its own processes, and no log of its own kept.
+    /// Its settings: little memory, only its own processes, and no retention of its own WAL.
     static let settings = """
         listen_addresses = ''
         unix_socket_directories = '..'
@@ -66,7 +66,7 @@ private final class ServerLog: Sendable {
     /// The last reason that it gave for its end.
     var complaint: String? { state.withLock { $0.complaint } }
 
-    /// Takes a piece of its log. Returns whether the server accepts connections.
+    /// Consumes a piece of the server log. Returns whether the server accepts connections.
     func take(_ piece: ArraySlice<UInt8>) -> Bool {
         state.withLock { state in
             let lines = state.lines.cut(piece)
@@ -90,7 +90,7 @@ struct RestoredCopy: Sendable {
     func make(of backup: ReadableBackup) async throws(PortError) {
         try await programs.run(["sh", "-c", Self.unpack, "sh", backup.path])
         print("comparing it with its manifest")
-        // The log is read later, when it is applied.
+        // The WAL is read later, when it is applied.
         try await programs.run(["\(definition.programs)/pg_verifybackup", "--no-parse-wal", "--quiet", "data"])
         try await programs.run(["sh", "-c", Self.prepare, "sh", ScratchServer.settings, backup.log ?? ""])
     }
@@ -133,7 +133,7 @@ struct RestoredCopy: Sendable {
 
 /// Runs programs that can write to one directory only and have no network.
 ///
-/// A restored server must not change anything of its original, which may run on the same host. The log contains the
+/// A restored server must not change anything of its original, which may run on the same host. The WAL contains the
 /// paths of tablespaces, and applying it first removes what is at these paths (PostgreSQL 15, `tablespace.c`). So the
 /// kernel shows every other file system read-only, and no network.
 struct ScratchPrograms: Sendable {
@@ -147,22 +147,22 @@ struct ScratchPrograms: Sendable {
         guard let account = Account(name: user) else {
             throw PortError(.rejected, "there is no user \(user) on this host")
         }
-        let environment = account.environment.merging(Command.plainSpeech) { $1 }
+        let environment = account.environment.merging(Command.plainLocale) { $1 }
         let enclosed = Command.withoutSecrets + Self.modest + Self.enclosed + [directory]
         return Command(enclosed + account.setpriv + Command.endingWithThis + arguments, environment: environment)
     }
 
     /// Runs a program to its end, or until the task is cancelled.
     ///
-    /// - Throws: ``PortError/Code/rejected`` with its last words when it fails.
+    /// - Throws: ``PortError/Code/rejected`` with its last output line when it fails.
     func run(_ arguments: [String]) async throws(PortError) {
-        let (end, lastWords) = await Self.end(of: try command(arguments))
+        let (end, lastLine) = await Self.end(of: try command(arguments))
         guard end != .exited(0) else { return }
-        throw PortError(.rejected, lastWords.isEmpty ? "\(arguments[0]): \(end.summary)" : lastWords)
+        throw PortError(.rejected, lastLine.isEmpty ? "\(arguments[0]): \(end.summary)" : lastLine)
     }
 
     /// How a program ends, by itself or because the task is cancelled.
-    static func end(of command: Command) async -> (end: CommandEnd, lastWords: String) {
+    static func end(of command: Command) async -> (CommandEnd, String) {
         let run = CommandRun(command, limits: limits)
         return await withTaskCancellationHandler {
             await run.runQuietly()

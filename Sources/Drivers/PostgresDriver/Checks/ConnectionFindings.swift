@@ -29,13 +29,13 @@ extension DatabaseDefinition {
         switch answer {
         case .success(let state):
             let mistake = await DedicatedThread.run { server?.mistakenData(of: text, named: name) }
-            let trouble = await server?.troubleWithSource(of: name, at: text, in: environment).map { trouble in
-                switch trouble {
+            let fault = await server?.sourceFault(of: name, at: text, in: environment).map { fault in
+                switch fault {
                 case .mistake(let text): SetupFinding.error(text)
                 case .missingRights(let text), .silence(let text): SetupFinding.warning(text)
                 }
             }
-            return defects + [mistake.map { .error($0) }, trouble].compactMap { $0 }
+            return defects + [mistake.map { .error($0) }, fault].compactMap { $0 }
                 + [.ok("databases.\(name): \(state.isStandby ? "standby" : "primary")")]
         case .failure(let failure) where hostHasFence && !failure.isOurs:
             let reason = "this is normal while this host's fence is closed"

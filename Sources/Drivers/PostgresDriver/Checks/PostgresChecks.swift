@@ -64,7 +64,7 @@ package struct PostgresChecks: Sendable {
         case .success(let state): return judge(state, took)
         case .failure(.unknown(let reason)): return .notRun(reason)
         case .failure(.failed(let failure)):
-            // The server is alive. Those who are connected are served, and others would find no room either.
+            // The server is alive. Connected clients are served, and other new clients would get no connection either.
             if failure.hasNoConnectionLeft {
                 return Observation(outcome: .passed, summary: "", took: took)
                     .warning("no connection is left for others: \(failure.message)")
@@ -123,8 +123,8 @@ package struct PostgresChecks: Sendable {
         )
     }
 
-    /// What a database is like now: it gets a write. Controllers wait for a changed answer when they move its application, and each change
-    /// costs a message: the same state has the same words.
+    /// Describes the database by a test write. Controllers wait for a changed description when they move its
+    /// application, and each change costs a message, so the same state always has the same text.
     package func describe(for application: ApplicationID?) async -> DatabaseDescription {
         var description = DatabaseDescription(name: name, application: application)
         let seen = await sampler.probe { place throws(PostgresFailure) in
@@ -142,7 +142,7 @@ package struct PostgresChecks: Sendable {
         return description
     }
 
-    /// To be called every few seconds: the check `postgres.replication` tells what it has found.
+    /// Call this every few seconds: the check `postgres.replication` reports what it has found.
     package func diagnoseReplication() async { await sampler.diagnoseStream() }
 
     /// Customers do not wait longer either.
@@ -165,7 +165,7 @@ extension ServerState {
             complaints.append("the server is fenced (\(fence)) and takes no writes: \(ReplicationState.Fenced.remedy)")
         }
         if isReadOnly { complaints.append("the server takes no writes: it is read-only") }
-        if hasRoom == false { complaints.append("the server takes no writes: its disk is full") }
+        if hasDiskSpace == false { complaints.append("the server takes no writes: its disk is full") }
         if let waitingCommits, let longestWait, longestWait > check.duration("latency_above") ?? check.timeout {
             complaints.append(
                 "\(waitingCommits) commits wait for a synchronous standby, the oldest for \(longestWait.text)"
@@ -177,7 +177,7 @@ extension ServerState {
         return complaints
     }
 
-    /// Warnings for people. They must not replace a server that works, nor keep a standby from taking over.
+    /// Warnings for operators. They must not cause a working server to be replaced, nor keep a standby from taking over.
     fileprivate func warning(by check: AssignedCheck) -> String? {
         var warnings: [String] = []
         if isDatabaseReadOnly {
@@ -213,12 +213,12 @@ extension ServerState {
         return figures
     }
 
-    /// Why customers' writes fail; `nil` where they succeed.
+    /// Why customers' writes fail; `nil` if they succeed.
     fileprivate var refusalOfWrites: String? {
         if let fence { return "it is fenced (\(fence))" }
         if isStandby { return "it is a standby" + (source.map { " of \($0)" } ?? "") }
         if isReadOnly { return "it is read-only" }
-        if hasRoom == false { return "its disk is full" }
+        if hasDiskSpace == false { return "its disk is full" }
         guard let longestWait, longestWait > Self.longestCommit else { return nil }
         return "its commits wait for a synchronous standby: start that, or correct synchronous_standby_names"
     }
@@ -227,7 +227,7 @@ extension ServerState {
 }
 
 extension ReplicationState.Slot {
-    /// A warning for people; `nil` where the slot is in use.
+    /// A warning for operators; `nil` if the slot is in use.
     fileprivate var complaint: String? {
         let slot = (isLogical ? "logical slot " : "slot ") + name
         if isLost {
@@ -237,7 +237,7 @@ extension ReplicationState.Slot {
         return isActive ? nil : "\(slot) is idle and keeps \(retainedBytes) bytes"
     }
 
-    /// Slots stay on a replaced server, and keep its log although nothing reads it.
+    /// Slots stay on a replaced server, and keep its WAL although nothing reads it.
     fileprivate var complaintOfStandby: String? {
         guard !isCopied else { return nil }
         return complaint.map { "\($0): run SELECT pg_drop_replication_slot('\(name)') there unless it is still needed" }
@@ -273,7 +273,7 @@ extension ReplicationState.Primary {
 }
 
 extension ReplicationState.Fenced {
-    /// Whether another server takes writes, or is to take them, only the controllers know.
+    /// Whether another server accepts writes, or is to take them, only the controllers know.
     fileprivate static let remedy = """
         rejoin it to the server that takes writes; if there is none, finish or roll back the move as holdfast status says, or \
         unfence it where no move is open
@@ -295,7 +295,7 @@ extension ReplicationState.Fenced {
 }
 
 extension ReplicationState.Standby {
-    /// Its position in the log of its source, so that others can tell what it lacks.
+    /// Its position in its source's WAL, so that others can compute what it lacks.
     fileprivate func figures(_ timeline: Int?, isStopped: Bool) -> [String: Double] {
         var figures = isStopped ? [ReplicationFigure.stopped.rawValue: 1.0] : [:]
         figures[ReplicationFigure.received.rawValue] = received.map { Double($0.bytes) }

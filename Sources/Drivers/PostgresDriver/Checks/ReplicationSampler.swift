@@ -90,13 +90,13 @@ final class ReplicationSampler: Sendable {
 
     private static let usualPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
 
-    /// Whether its connection string leads to this host; `nil` where it has none.
+    /// Whether its connection string leads to this host; `nil` if it has none.
     private var isLocal: Bool? {
         let text = try? definition.place.connectionString(of: name, in: environment)
         return text.flatMap { try? ConnectionString($0) }?.isLocal
     }
 
-    /// How far the standby may be behind its source at worst, `nil` where that is unknown; and its timeline.
+    /// How far the standby may be behind its source at worst, `nil` if that is unknown; and its timeline.
     func lag(of standby: ReplicationState.Standby, probeTook: Duration) -> (ReplicationLag?, timeline: Int?) {
         let now = clock.now.instant
         return samples.withLock { known in
@@ -118,7 +118,7 @@ final class ReplicationSampler: Sendable {
 struct ReplicationLag: Hashable, Sendable {
     /// It certainly has everything from before then.
     var behind: Duration
-    /// The log that it had not received when the source last reported its end.
+    /// The WAL that it had not received when the source last reported its end.
     var gapBytes: UInt64?
 }
 

@@ -15,7 +15,7 @@ package struct ServerDisks: Sendable {
         directories = [data, data + "/pg_wal"] + tablespaces.sorted().map { "\(links)/\($0)" }
     }
 
-    /// `nil` where its data are not on this host, or that is not known.
+    /// `nil` if its data are not on this host, or that is not known.
     ///
     /// - Parameters:
     ///   - place: the connection string.
@@ -32,17 +32,18 @@ package struct ServerDisks: Sendable {
 }
 
 extension ServerState {
-    /// Looks at a server as ``init(of:writes:within:)`` does. Where its disk is nearly full, it also tries whether an order would find room.
+    /// Probes a server as ``init(of:writes:within:)`` does. If its disk is nearly full, it also tests whether a
+    /// customer's write would find space.
     init(trying place: String, writes: Bool, within limit: Duration) throws(PostgresFailure) {
         let deadline = ContinuousClock.now + limit
         self = try ServerState(of: place, writes: writes, within: limit)
         // It is not tried each time, because some servers log each file.
         guard writing != nil, let data,
-            ServerDisks(in: data).directories.compactMap(DiskSpace.init).contains(where: { $0.free < Self.roomForAll })
+            ServerDisks(in: data).directories.compactMap(DiskSpace.init).contains(where: { $0.free < Self.ampleSpace })
         else { return }
-        hasRoom = try? Self.growsFiles(at: place, within: deadline - .now)
+        hasDiskSpace = try? Self.growsFiles(at: place, within: deadline - .now)
     }
 
-    /// With more, no order fails.
-    private static var roomForAll: UInt64 { 64 << 20 }
+    /// With more free space, no write fails.
+    private static var ampleSpace: UInt64 { 64 << 20 }
 }

@@ -13,7 +13,9 @@ extension DatabaseDefinition {
     }
 
     /// For each action, the first of those defects that would make it fail.
-    package func configurationDefects(of name: DatabaseName, in environment: [String: String]) -> [DatabaseAction: String] {
+    package func configurationDefects(of name: DatabaseName, in environment: [String: String]) -> [DatabaseAction:
+        String]
+    {
         actions.reduce(into: [:]) { $0[$1] = defect(of: name, for: $1, in: environment) }
     }
 
@@ -41,7 +43,7 @@ extension ServerDefinition {
     /// The data directory is not checked: the agent must start even where its disk hangs.
     fileprivate func defects(at key: String, in environment: [String: String]) -> [String] {
         var defects: [String] = []
-        // A file that the agent may not look at may exist.
+        // A file that the agent has no permission to access may still exist.
         if access("\(programs)/pg_controldata", F_OK) != 0, errno == ENOENT {
             defects.append("\(key).programs: \(programs) has no pg_controldata")
         }
@@ -56,8 +58,8 @@ extension ServerDefinition {
 
 // What can be found out about a server before a step needs it.
 extension ServerDefinition {
-    /// What is wrong where the server's data are not in the directory that agent.yaml names. A server that does not answer soon, or may not
-    /// tell, passes.
+    /// The error if the server's data is not in the directory that agent.yaml names. A server that does not respond
+    /// quickly, or does not permit the query, passes.
     package func mistakenData(of place: String, named name: DatabaseName) -> String? {
         guard (try? ConnectionString(place))?.hasAddress == true,
             let own = try? ServerState.dataDirectory(of: place, within: .seconds(2)),
@@ -73,8 +75,8 @@ extension ServerDefinition {
     ///   - name: the database.
     ///   - place: the connection string of this server.
     ///   - environment: the agent's.
-    /// - Returns: that; `nil` where nothing is known to.
-    package func troubleWithSource(
+    /// - Returns: that; `nil` if nothing is known to.
+    package func sourceFault(
         of name: DatabaseName,
         at place: String,
         in environment: [String: String]
@@ -88,7 +90,7 @@ extension ServerDefinition {
         // Of several, only one may be meant.
         guard others.servers.count == 1 else { return nil }
         let isSame = await DedicatedThread.run {
-            // A name may lead to the server that takes writes at the moment.
+            // A name may lead to the server that accepts writes at the moment.
             guard others.hasAddress, let own = try? ServerState.start(of: place, within: .seconds(2)) else {
                 return false
             }
@@ -106,25 +108,26 @@ extension ServerDefinition {
             guard !words.contains("max_wal_senders") else { return await Self.lackOfSenders(for: place, key) }
             guard !others.files.isEmpty, words.contains("no encryption") else { return shutOut(words) }
         }
-        // The server's owner may be unable to read a passfile or certificates. A rejoin hands them on, so the agent's own log-in counts.
+        // The server's owner may be unable to read a passfile or certificates. A rejoin passes them on, so the agent's
+        // own login counts.
         if others.password == nil || !others.files.isEmpty {
             guard let failure = await Self.failure(toLogInAt: others) else {
                 return await Self.missingRights(at: others, key)
             }
             if case .refused(let state) = failure.kind, state.hasPrefix("28") { return shutOut(failure.message) }
         }
-        // The C library's words for a name without an address; psql passes on no code.
+        // The C library's messages for a name without an address; psql passes on no error code.
         let isUnknown = ["Name or service not known", "No address associated with hostname"].contains {
             refusal.contains($0)
         }
         guard !isUnknown else { return .mistake("\(key): \(refusal)") }
-        // A closed fence does not keep a name from being looked up.
+        // A closed fence does not prevent name resolution.
         let mayBeFence = !refusal.contains("could not translate host name")
         let note = mayBeFence ? "; this is normal while the other host's fence is closed" : ""
         return .silence("\(key): \(refusal)\(others.noteOnAddress)\(note)")
     }
 
-    /// A standby has one of them already, so nothing is in the way of a failover to it.
+    /// A standby already has one of them, so nothing blocks a failover to it.
     private static func lackOfSenders(for place: String, _ key: String) async -> SourceFault {
         let text = """
             \(key): the other server has no connection for replication left, and a rejoin needs two: \
@@ -158,14 +161,14 @@ extension ServerDefinition {
 
 /// What keeps a server from following another one.
 package enum SourceFault: Sendable {
-    /// It stays until a person corrects something.
+    /// It persists until an operator corrects something.
     case mistake(String)
     /// It can follow, and cannot rejoin.
     case missingRights(String)
     /// The other server may be away, full, or behind its closed fence.
     case silence(String)
 
-    /// Why these actions would fail; `nil` where that is not known.
+    /// Why these actions would fail; `nil` if that is not known.
     package var defect: (text: String, actions: [DatabaseAction])? {
         switch self {
         case .mistake(let text): (text, [.rejoin, .follow])

@@ -9,33 +9,33 @@ import PostgreSQL
 /// First it changes the settings, so that the server is read-only after any start. Then it stops the server with all
 /// its processes. So there is no state in between, and the fence can be interrupted at any moment and run again.
 package struct DatabaseFence: DatabaseWork {
-    private let order: ServerOperation
+    private let operation: ServerOperation
     private let stops: Bool
     private let files: ServerFiles
     private let processes: ServerProcesses
 
     /// - Parameters:
-    ///   - order: the server, and on whose behalf it is fenced.
+    ///   - operation: the server, and on whose behalf it is fenced.
     ///   - stops: whether the server is left stopped.
-    package init(_ order: ServerOperation, stops: Bool) {
-        self.order = order
+    package init(_ operation: ServerOperation, stops: Bool) {
+        self.operation = operation
         self.stops = stops
-        files = order.files(within: Self.longestProgram)
+        files = operation.files(within: Self.longestProgram)
         processes = ServerProcesses(data: files.data)
     }
 
-    /// - Throws: why it may still take writes, or may do so after its next start.
+    /// - Throws: why it may still accept writes, or may do so after its next start.
     package func run() async throws(PortError) {
-        try order.requireCurrentEpoch()
-        // A disk that hangs does not tell either. A read-only server may have been ordered to take writes.
+        try operation.requireCurrentEpoch()
+        // A hung disk gives no answer either. A read-only server may have a pending promotion.
         let isLeftAlone = if await isReadOnly == true { await isStandbyAtRest } else { false }
         if !isLeftAlone { try await fence() }
         try requireNoWrites()
-        order.print(isLeftAlone ? "follows another server: it takes no writes" : "no longer takes writes")
-        await tellEnd()
+        operation.print(isLeftAlone ? "follows another server: it takes no writes" : "no longer takes writes")
+        await reportEnd()
         if stops {
             try await files.leaveStopped()
-            order.print("is stopped")
+            operation.print("is stopped")
         } else {
             await comeBack()
         }
@@ -45,25 +45,25 @@ package struct DatabaseFence: DatabaseWork {
         }
     }
 
-    /// Whether it is done; `nil` where that is unknown.
+    /// Whether it is done; `nil` if that is unknown.
     package func isDone() async -> Bool? {
         guard let isReadOnly = await isReadOnly, let isFenced = try? files.isFenced else { return nil }
         guard !stops || processes.isEmpty else {
-            order.print("not done: the server runs")
+            operation.print("not done: the server runs")
             return false
         }
         var isDone = isReadOnly && !takesWrites
         if isDone, !isFenced { isDone = await isStandbyAtRest }
-        if isDone { await tellEnd() } else { order.tellNotDone() }
+        if isDone { await reportEnd() } else { operation.reportNotDone() }
         return isDone
     }
 
-    /// Whether it follows another server and was not ordered to do anything else: such an order would have ended the
-    /// connection as soon as everything was applied. A busy standby is rarely seen with everything applied.
+    /// Whether it follows another server and has no pending promotion, which would have ended the connection as soon as
+    /// everything was applied. A busy standby is rarely seen with everything applied.
     private var isStandbyAtRest: Bool {
         get async {
             let deadline = SystemTime().instant + Self.longestRush
-            while case .standby(let standby)? = try? order.look(), standby.isReceiving {
+            while case .standby(let standby)? = try? operation.probe(), standby.isReceiving {
                 if standby.replayed == standby.received { return true }
                 guard SystemTime().instant < deadline else { return false }
                 await Pace().pause()
@@ -75,7 +75,7 @@ package struct DatabaseFence: DatabaseWork {
     private var isReadOnly: Bool? {
         get async {
             do throws(PortError) { return try await files.isReadOnly } catch {
-                order.print(error.message)
+                operation.print(error.message)
                 return nil
             }
         }
@@ -88,14 +88,14 @@ package struct DatabaseFence: DatabaseWork {
         throw PortError(.rejected, message)
     }
 
-    private var takesWrites: Bool { if case .primary? = try? order.look() { true } else { false } }
+    private var takesWrites: Bool { if case .primary? = try? operation.probe() { true } else { false } }
 
     private func fence() async throws(PortError) {
-        let (reason, wasStandby) = (order.reason, (try? files.isUnchangedStandby) ?? false)
+        let (reason, wasStandby) = (operation.reason, (try? files.isUnchangedStandby) ?? false)
         repeat {
             if (try? await files.fence(because: reason)) == nil { try await fenceOnceStopped(because: reason) }
             try await processes.end()
-            // A server that was about to take writes may have removed the mark before it stopped.
+            // A server that was about to accept writes may have removed the mark before it stopped.
         } while try !files.isFenced
         // It may have taken writes until it stopped.
         if wasStandby, let control = try? await files.control(), (try? files.hasEndedAsStandby(control)) == true {
@@ -103,7 +103,7 @@ package struct DatabaseFence: DatabaseWork {
         }
     }
 
-    /// On a full disk the server's own files may have to make room first.
+    /// On a full disk, some of the server's own files may have to be removed first.
     private func fenceOnceStopped(because reason: String) async throws(PortError) {
         try await processes.end()
         try? await files.removeTransientFiles()
@@ -118,28 +118,28 @@ package struct DatabaseFence: DatabaseWork {
         }
     }
 
-    /// Writes have ended, so reading a long log may take its time.
-    private func tellEnd() async {
-        let files = order.files()
+    /// Writes have ended, so reading a lot of WAL may take its time.
+    private func reportEnd() async {
+        let files = operation.files()
         guard let control = try? await files.control() else { return }
-        if let end = await files.logEnd(control) { order.print("::output lsn=\(end)") }
-        order.print("::output timeline=\(control.timeline)")
+        if let end = await files.walEnd(control) { operation.print("::output lsn=\(end)") }
+        operation.print("::output timeline=\(control.timeline)")
     }
 
-    /// Readers may go on. This is not waited for long, and its failure does not matter.
+    /// Lets readers continue. This is not waited for long, and its failure does not matter.
     private func comeBack() async {
         let deadline = SystemTime().instant + Self.longestStart
         do throws(PortError) { try await files.start(within: Self.longestStart) } catch {
-            order.print("\(error.message): the server is fenced nevertheless")
+            operation.print("\(error.message): the server is fenced nevertheless")
             return
         }
         while SystemTime().instant < deadline {
-            switch try? order.look() {
-            case .fenced, .standby: return order.print("answers, and is read-only")
+            switch try? operation.probe() {
+            case .fenced, .standby: return operation.print("answers, and is read-only")
             case .primary, nil: await Pace().pause()
             }
         }
-        order.print("does not answer yet; it will be read-only")
+        operation.print("does not answer yet; it will be read-only")
     }
 
     /// How long each program may take that works on the files.

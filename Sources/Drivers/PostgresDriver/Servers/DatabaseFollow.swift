@@ -3,49 +3,49 @@ import Domain
 import Ports
 import PostgreSQL
 
-/// Lets the standby of this host follow the server that takes writes now, without copying anything, and prints its
+/// Lets the standby of this host follow the server that accepts writes now, without copying anything, and prints its
 /// results as hooks do.
 package struct DatabaseFollow: DatabaseWork {
-    private let order: ServerOperation
+    private let operation: ServerOperation
     private let files: ServerFiles
 
     /// - Throws: ``PortError/Code/rejected`` when the agent's file does not say where the other server is.
-    package init(_ order: ServerOperation) throws(PortError) {
-        self.order = order
-        _ = try order.others()
-        files = order.files()
+    package init(_ operation: ServerOperation) throws(PortError) {
+        self.operation = operation
+        _ = try operation.others()
+        files = operation.files()
     }
 
     /// - Throws: why it does not follow the other server, and will not.
     package func run() async throws(PortError) {
         // A server that is not a standby need not wait for the other one.
-        if let seen = try? order.look() { _ = try place(of: seen) }
-        var leader = try await order.leader()
-        if await !order.isFollowing(leader) {
-            try order.requireCurrentEpoch()
+        if let seen = try? operation.probe() { _ = try place(of: seen) }
+        var primary = try await operation.primary()
+        if await !operation.isFollowing(primary) {
+            try operation.requireCurrentEpoch()
             let lock = try await files.lock()
             defer { lock.release() }
             let control = try await files.control()
-            guard control.system == leader.system else {
+            guard control.system == primary.system else {
                 throw PortError(.rejected, "the source belongs to another cluster")
             }
-            let seen = try look()
-            // While nothing is received, a server reports the timeline of its last checkpoint, but its log may be on a
+            let seen = try probe()
+            // While nothing is received, a server reports the timeline of its last checkpoint, but its WAL may be on a
             // newer one.
             let own = max(try place(of: seen).timeline, control.timeline)
-            guard try files.hasPast(of: leader, on: own, control) else {
+            guard try files.hasPast(of: primary, on: own, control) else {
                 throw PortError(
                     .rejected,
                     "this server came to timeline \(own) by another way than the source: use postgres.rejoin, which copies everything"
                 )
             }
-            let fork = own == leader.timeline ? nil : try await leader.fork(from: own)
+            let fork = own == primary.timeline ? nil : try await primary.fork(from: own)
             try await requireNoMore(than: fork, on: own, seen, control)
-            leader = try await order.admitted(to: leader)
-            try await files.follow(leader.place)
-            let follows = try await order.waitUntilFollowing(leader) { () async throws(PortError) in
+            primary = try await operation.admitted(to: primary)
+            try await files.follow(primary.place)
+            let follows = try await operation.waitUntilFollowing(primary) { () async throws(PortError) in
                 // The server that it followed before may have sent more meanwhile.
-                if let seen = try? order.look() { try await requireNoMore(than: fork, on: own, seen, control) }
+                if let seen = try? operation.probe() { try await requireNoMore(than: fork, on: own, seen, control) }
             }
             guard follows else {
                 let message =
@@ -53,27 +53,27 @@ package struct DatabaseFollow: DatabaseWork {
                 throw PortError(.rejected, message)
             }
         }
-        order.tellFollowing(leader)
+        operation.reportFollowing(primary)
     }
 
-    /// Whether it is done; `nil` where that is unknown.
+    /// Whether it is done; `nil` if that is unknown.
     package func isDone() async -> Bool? {
         do throws(PostgresFailure) {
-            let leader = try order.newestSource()
-            guard await order.isFollowing(leader) else {
-                order.tellNotDone()
+            let primary = try operation.newestSource()
+            guard await operation.isFollowing(primary) else {
+                operation.reportNotDone()
                 return false
             }
-            order.tellFollowing(leader)
+            operation.reportFollowing(primary)
             return true
         } catch {
-            order.print("the source: \(error.message)")
+            operation.print("the source: \(error.message)")
             return nil
         }
     }
 
-    private func look() throws(PortError) -> ReplicationState {
-        do throws(PostgresFailure) { return try order.look() } catch { throw PortError(.rejected, error.message) }
+    private func probe() throws(PortError) -> ReplicationState {
+        do throws(PostgresFailure) { return try operation.probe() } catch { throw PortError(.rejected, error.message) }
     }
 
     /// How far a standby has received which timeline.
@@ -84,7 +84,7 @@ package struct DatabaseFollow: DatabaseWork {
         return (timeline, received)
     }
 
-    /// Log beyond the position where the source left the timeline would have to be removed from the standby.
+    /// WAL beyond the position where the source left the timeline would have to be removed from the standby.
     private func requireNoMore(
         than fork: LogPosition?,
         on timeline: Int,

@@ -10,11 +10,11 @@ import PostgreSQL
 /// Promotes the standby of this host, and prints its results as hooks do.
 package struct DatabasePromotion: DatabaseWork {
     private let promotion: Promotion
-    /// `nil` where agent.yaml does not say how to restart the server.
+    /// `nil` if agent.yaml does not say how to restart the server.
     private let preparation: StandbyPreparation?
     /// For a rollback, where agent.yaml says how to restart the server.
     private let oldPrimary: ServerOperation?
-    private let order: PromotionRequest
+    private let request: PromotionRequest
     private let place: String
     private let address: String?
     private let end: LogPosition?
@@ -24,8 +24,8 @@ package struct DatabasePromotion: DatabaseWork {
     /// - Parameters:
     ///   - database: the database.
     ///   - name: its name in agent.yaml.
-    ///   - end: the end of its source's log, where that is known: the standby first waits until it has everything.
-    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - end: the end of its source's WAL, where that is known: the standby first waits until it has everything.
+    ///   - origin: on whose behalf; `nil` if an operator runs it manually.
     ///   - directories: where the agent keeps its state.
     ///   - environment: the variables of the agent.
     ///   - print: prints a line.
@@ -40,26 +40,26 @@ package struct DatabasePromotion: DatabaseWork {
         print: @escaping @Sendable (String) -> Void
     ) throws(PortError) {
         let place = try database.place.connectionString(of: name, in: environment)
-        let order = PromotionRequest(name, for: origin, in: directories)
+        let request = PromotionRequest(name, for: origin, in: directories)
         // When a region is lost, its writes end with its lease, regardless of what the server reports. A spare's source
         // is under the same lease.
         let isPlanned = end != nil || origin?.isInPlace == true
         let source = isPlanned ? try? database.server?.source?.connectionString(of: name, in: environment) : nil
-        let files = database.server.map { ServerFiles($0, tell: print) }
+        let files = database.server.map { ServerFiles($0, report: print) }
         let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
             if let source { try Self.requireFenced(source, of: place) }
             do throws(PortError) {
-                try files?.requireRoomForTimeline()
-                try order.note()
+                try files?.requireDiskSpaceForTimeline()
+                try request.note()
             } catch { throw PostgresFailure(.unfit, error.message) }
             // After the note, so that a retry accepts a promotion by hand.
             if let source, end == nil { try Self.requireMostAdvanced(among: source, at: place, named: name) }
         }
-        let preparation = database.server.map { StandbyPreparation($0, at: place, tell: print) }
-        promotion = Promotion(at: place, after: end, note: note, help: preparation?.help, tell: print)
+        let preparation = database.server.map { StandbyPreparation($0, at: place, report: print) }
+        promotion = Promotion(at: place, after: end, note: note, help: preparation?.help, report: print)
         self.preparation = preparation
         oldPrimary =
-            order.isRollback && database.server != nil
+            request.isRollback && database.server != nil
             ? try ServerOperation(
                 on: database,
                 named: name,
@@ -68,7 +68,7 @@ package struct DatabasePromotion: DatabaseWork {
                 environment: environment,
                 print: print
             ) : nil
-        self.order = order
+        self.request = request
         self.place = place
         address = database.address
         self.end = end
@@ -76,29 +76,30 @@ package struct DatabasePromotion: DatabaseWork {
         self.print = print
     }
 
-    /// - Throws: ``PortError/Code/rejected``, with the reason why the server does not take writes, and will not.
+    /// - Throws: ``PortError/Code/rejected``, with the reason why the server does not accept writes, and will not.
     package func run() async throws(PortError) {
         if let oldPrimary { try await DatabaseUnfence(oldPrimary, isAlone: true).restoreOldPrimary() }
         do throws(PostgresFailure) {
-            let wasOrdered = order.wasGiven || order.isRollback ? true : await waitForCharge()
-            tell(try await promotion.run(wasOrdered: wasOrdered))
+            let wasRequested = request.wasMade || request.isRollback ? true : await waitForCurrentPrimary()
+            report(try await promotion.run(wasRequested: wasRequested))
         } catch {
             throw PortError(.rejected, error.message)
         }
         if let summary = await preparation?.summary { print("::output summary=\(summary)") }
     }
 
-    /// Whether it is done; `nil` where that is unknown. Without an order it counts as not done, except for a person who
-    /// asks by hand.
+    /// Whether it is done; `nil` if that is unknown. Without a recorded request it counts as not done, unless an
+    /// operator asks manually.
     package func isDone() -> Bool? {
         do throws(PostgresFailure) {
             let isFenced = (try? oldPrimary?.files().fence) != nil
-            guard order.acceptsPrimary || isInCharge == true, !isFenced, let outcome = try promotion.outcome() else {
+            guard request.acceptsPrimary || isCurrentPrimary == true, !isFenced, let outcome = try promotion.outcome()
+            else {
                 let role = try? ReplicationState(of: place, within: Self.shortPatience).role
                 print("not done: \(role ?? "the server does not answer")")
                 return false
             }
-            tell(outcome)
+            report(outcome)
             return true
         } catch {
             print(error.message)
@@ -108,10 +109,10 @@ package struct DatabasePromotion: DatabaseWork {
 
     /// Waits until the other servers show whether this one is the primary: one that was just fenced may still be
     /// starting.
-    private func waitForCharge() async -> Bool {
+    private func waitForCurrentPrimary() async -> Bool {
         var pace = Pace()
         while true {
-            if let isInCharge { return isInCharge }
+            if let isCurrentPrimary { return isCurrentPrimary }
             if pace.isDue { print("waiting for the other servers, to learn whether one of them is the primary") }
             await pace.pause()
         }
@@ -119,8 +120,8 @@ package struct DatabasePromotion: DatabaseWork {
 
     /// Whether it was promoted under the same epoch in place of the server that is fenced now, and no other was
     /// promoted since; `nil` while another server does not answer.
-    private var isInCharge: Bool? {
-        guard let end, let source, order.wasGivenInEpoch,
+    private var isCurrentPrimary: Bool? {
+        guard let end, let source, request.wasMadeInEpoch,
             case .primary(let own)? = try? ReplicationState(of: place, within: Self.shortPatience), own.end >= end,
             let timeline = own.timeline, let others = try? ConnectionString(source).servers
         else { return false }
@@ -139,7 +140,7 @@ package struct DatabasePromotion: DatabaseWork {
     }
 
     /// `at_least` is the output of a fence. If that fenced another server than this one's source, the source still
-    /// takes writes, which would be lost.
+    /// accepts writes, which would be lost.
     private static func requireFenced(_ source: String, of place: String) throws(PostgresFailure) {
         guard case .standby(let standby)? = try? ReplicationState(of: place, within: shortPatience) else { return }
         for other in try ConnectionString(source).servers {
@@ -175,7 +176,7 @@ package struct DatabasePromotion: DatabaseWork {
     /// A source that was stopped may not even refuse the connection.
     private static let shortPatience = Duration.seconds(3)
 
-    private func tell(_ outcome: Promotion.Outcome) {
+    private func report(_ outcome: Promotion.Outcome) {
         if let received = outcome.received { print("::output received=\(received)") }
         if let timeline = outcome.timeline { print("::output timeline=\(timeline)") }
         print("::output lsn=\(outcome.position)")
@@ -194,22 +195,22 @@ actor StandbyPreparation {
     private var raised: [String] = []
     private var endedSessions = 0
 
-    init(_ server: ServerDefinition, at place: String, tell: @escaping @Sendable (String) -> Void) {
-        files = ServerFiles(server, tell: tell)
+    init(_ server: ServerDefinition, at place: String, report: @escaping @Sendable (String) -> Void) {
+        files = ServerFiles(server, report: report)
         self.place = place
     }
 
-    /// What was done; `nil` where nothing was needed.
+    /// What was done; `nil` if nothing was needed.
     var summary: String? {
         let settings = raised.isEmpty ? [] : ["restarted the standby to raise \(raised.joined(separator: ", "))"]
-        let sessions = endedSessions == 0 ? [] : [Self.news(ofEnding: endedSessions)]
+        let sessions = endedSessions == 0 ? [] : [Self.message(ofEnding: endedSessions)]
         return settings.isEmpty && sessions.isEmpty ? nil : (settings + sessions).joined(separator: "; ")
     }
 
     /// - Returns: whether the server was started again.
-    func help(_ trouble: Promotion.Trouble) async throws(PostgresFailure) -> Bool {
+    func help(_ obstacle: Promotion.Obstacle) async throws(PostgresFailure) -> Bool {
         do throws(PortError) {
-            switch trouble {
+            switch obstacle {
             case .paused: return try await raiseSettings()
             case .heldUp:
                 endSessions()
@@ -249,17 +250,17 @@ actor StandbyPreparation {
         await files.unlock(lock)
     }
 
-    /// A new `max_standby_streaming_delay` would not help: the replay reads its settings only when it goes on.
+    /// A new `max_standby_streaming_delay` would not help: the replay rereads its settings only when it continues.
     private func endSessions() {
         guard let sessions = try? ReplayObstacles(of: place, within: ServerOperation.patience).sessions,
             !sessions.isEmpty
         else { return }
         let count = ServerProcesses(data: files.data).end(sessions: sessions)
         endedSessions += count
-        if count > 0 { files.tell(Self.news(ofEnding: count)) }
+        if count > 0 { files.report(Self.message(ofEnding: count)) }
     }
 
-    private static func news(ofEnding count: Int) -> String {
+    private static func message(ofEnding count: Int) -> String {
         "ended \(count == 1 ? "1 session" : "\(count) sessions") that held up the replay"
     }
 }

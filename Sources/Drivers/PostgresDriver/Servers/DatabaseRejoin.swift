@@ -4,8 +4,8 @@ import Host
 import Ports
 import PostgreSQL
 
-/// Makes the server of this host a standby of the one that was promoted in its place, and prints its results as hooks
-/// do. What exists only here is replaced only when a person has said so, and is kept beside the data.
+/// Makes this host's server a standby of the one that was promoted in its place, and prints its results as hook output.
+/// Diverged transactions are replaced only with an operator's confirmation, and are kept beside the data.
 ///
 /// It can be interrupted at any moment and run again.
 package struct DatabaseRejoin {
@@ -17,76 +17,76 @@ package struct DatabaseRejoin {
         case copy
     }
 
-    private let order: ServerOperation
+    private let operation: ServerOperation
     private let files: ServerFiles
     private let answer: String?
 
     /// - Parameters:
-    ///   - order: the server, and on whose behalf.
-    ///   - answer: how much exists only here, as a person has read it in a refusal; `nil` for a first try.
+    ///   - operation: the server, and on whose behalf it rejoins.
+    ///   - answer: the number of diverged transactions, as an operator has read it in a refusal; `nil` for a first attempt.
     /// - Throws: ``PortError/Code/rejected`` when the agent's file does not say where the other server is.
-    package init(_ order: ServerOperation, keeping answer: String? = nil) throws(PortError) {
-        self.order = order
+    package init(_ operation: ServerOperation, keeping answer: String? = nil) throws(PortError) {
+        self.operation = operation
         self.answer = answer
-        _ = try order.others()
-        files = order.files()
+        _ = try operation.others()
+        files = operation.files()
     }
 
-    /// - Returns: why a person has to decide first; `nil` when it follows the other server.
+    /// - Returns: why an operator has to decide first; `nil` when it follows the other server.
     /// - Throws: why it is not a standby of the other server, and will not be.
     package func run() async throws(PortError) -> RejoinRefusal? {
         // A server that must not be replaced need not wait for the other one.
         try await requireInactive()
-        var leader = try await order.leader(isSettled: true)
-        if await order.isFollowing(leader) {
-            order.tellFollowing(leader)
+        var primary = try await operation.primary(isSettled: true)
+        if await operation.isFollowing(primary) {
+            operation.reportFollowing(primary)
             try await finishKept()
             return nil
         }
         try await files.requireMovable()
-        var lone = try await loneWrites(beside: leader)
-        tell(lone)
-        if let refusal = refusal(toReplace: lone) { return refusal }
-        try await requireStart(after: leader)
-        let slots = (try? order.look())?.slots ?? []
-        leader = try await order.admitted(to: leader)
+        var diverged = try await divergedTransactions(beside: primary)
+        report(diverged)
+        if let refusal = refusal(toReplace: diverged) { return refusal }
+        try await requireStart(after: primary)
+        let slots = (try? operation.probe())?.slots ?? []
+        primary = try await operation.admitted(to: primary)
         let lock = try await files.lock()
         let method: Method
         do throws(PortError) {
             try await requireInactive()
             try await files.removeRemains()
-            try await files.requireRoom(forDataOf: leader, replacing: lone)
-            if try await endWrites(lone) {
+            try await files.requireDiskSpace(forDataOf: primary, replacing: diverged)
+            if try await endWrites(diverged) {
                 // More may have come until then.
-                lone = try await loneWrites(beside: leader)
-                if let refusal = refusal(toReplace: lone) {
-                    tell(lone)
+                diverged = try await divergedTransactions(beside: primary)
+                if let refusal = refusal(toReplace: diverged) {
+                    report(diverged)
                     try await files.start()
                     await files.unlock(lock)
                     return refusal
                 }
             }
-            method = try await remakeAndFollow(leader, replacing: lone)
+            method = try await remakeAndFollow(primary, replacing: diverged)
         } catch {
             lock.release()
             throw error
         }
         await files.unlock(lock)
-        order.print("::output method=\(method.rawValue)")
-        order.tellFollowing(leader)
-        tellMissing(slots, at: leader)
+        operation.print("::output method=\(method.rawValue)")
+        operation.reportFollowing(primary)
+        reportMissing(slots, at: primary)
         try await finishKept()
         return nil
     }
 
-    /// Writes down what only the old data have, when the standby is there already: nobody has to wait for that.
+    /// Exports the rows that only the old data has, once the standby is running: nothing has to wait for that.
     private func finishKept() async throws(PortError) {
-        // A runbook that moves an application back does not wait for what a person has begun.
-        guard order.isByHand || answer != nil, try !files.unfinished().isEmpty else { return }
+        // A failback runbook does not wait for a rejoin that an operator has started.
+        guard operation.isByHand || answer != nil, try !files.unfinished().isEmpty else { return }
         let lock = try await files.lock()
         defer { lock.release() }
         for kept in try files.unfinished() {
-            order.print("::output kept=\(kept.place)")
+            operation.print("::output kept=\(kept.place)")
             do throws(PortError) { try await KeptRows(of: kept, beside: files).write() } catch {
                 throw PortError(
                     error.code,
@@ -94,155 +94,155 @@ package struct DatabaseRejoin {
                         + "\(error.message); to try again, run this again"
                 )
             }
-            for line in files.reading(of: kept) { order.print(line) }
+            for line in files.reading(of: kept) { operation.print(line) }
         }
     }
 
-    private func refusal(toReplace lone: DivergedTransactions) -> RejoinRefusal? {
-        guard let needed = lone.answer, needed != answer else { return nil }
-        let news = answer.map { " (not \($0))" } ?? ""
-        return RejoinRefusal(reason: lone.summary + news, answer: needed)
+    private func refusal(toReplace diverged: DivergedTransactions) -> RejoinRefusal? {
+        guard let needed = diverged.answer, needed != answer else { return nil }
+        let status = answer.map { " (not \($0))" } ?? ""
+        return RejoinRefusal(reason: diverged.summary + status, answer: needed)
     }
 
-    /// Stops a server that is to be replaced. If it is started from now on, it takes no writes.
+    /// Stops a server that is to be replaced. If it is started from now on, it accepts no writes.
     ///
     /// - Returns: whether it may have got more until now.
-    private func endWrites(_ lone: DivergedTransactions) async throws(PortError) -> Bool {
-        guard lone != .none else { return false }
+    private func endWrites(_ diverged: DivergedTransactions) async throws(PortError) -> Bool {
+        guard diverged != .none else { return false }
         let (wasRunning, mayWrite) = (try await files.isRunning(), try await files.mayWrite)
-        if mayWrite { try await files.fence(because: order.reason) }
+        if mayWrite { try await files.fence(because: operation.reason) }
         try await files.stop()
         return wasRunning || mayWrite
     }
 
     /// A new primary has no logical slots but those that PostgreSQL 17 has copied, and their readers find nothing there.
-    private func tellMissing(_ slots: [ReplicationState.Slot], at leader: ReplicationSource) {
-        let present = (try? ReplicationState(of: leader.place.text, within: ServerOperation.patience))?.slots.map(
+    private func reportMissing(_ slots: [ReplicationState.Slot], at primary: ReplicationSource) {
+        let present = (try? ReplicationState(of: primary.place.text, within: ServerOperation.patience))?.slots.map(
             \.name
         )
         let missing = slots.filter { $0.isLogical && present?.contains($0.name) == false }.map(\.name)
         guard !missing.isEmpty else { return }
-        let news = "the new primary has no logical slot \(missing.joined(separator: ", "))"
-        order.print("::output summary=\(news): create it there, and start its reader from a new copy")
+        let status = "the new primary has no logical slot \(missing.joined(separator: ", "))"
+        operation.print("::output summary=\(status): create it there, and start its reader from a new copy")
     }
 
     private func remakeAndFollow(
-        _ leader: ReplicationSource,
-        replacing lone: DivergedTransactions
+        _ primary: ReplicationSource,
+        replacing diverged: DivergedTransactions
     ) async throws(PortError) -> Method {
-        var method = try await remake(after: leader, replacing: lone)
-        while try await !follows(leader) {
+        var method = try await remake(after: primary, replacing: diverged)
+        while try await !follows(primary) {
             guard method != .copy else {
                 let message =
                     "the source removes its log before the copy is complete: raise its wal_keep_size, or use a replication slot"
                 throw PortError(.rejected, message)
             }
-            order.print("the source no longer has the log that this server needs: copying everything instead")
+            operation.print("the source no longer has the log that this server needs: copying everything instead")
             try await files.saveOwnFiles()
-            method = try await copy(leader)
+            method = try await copy(primary)
         }
         return method
     }
 
-    /// Whether it is done; `nil` where that is unknown. It prints what only this server has.
+    /// Whether it is done; `nil` if that is unknown. It prints what only this server has.
     package func isDone() async -> Bool? {
         do throws(PostgresFailure) {
-            let leader = try order.newestSource()
-            guard await order.isFollowing(leader) else {
-                order.tellNotDone()
-                if order.isByHand { await tellDivergence(from: leader) }
+            let primary = try operation.newestSource()
+            guard await operation.isFollowing(primary) else {
+                operation.reportNotDone()
+                if operation.isByHand { await reportDivergence(from: primary) }
                 return false
             }
-            order.tellFollowing(leader)
+            operation.reportFollowing(primary)
             return true
         } catch {
-            order.print("the source: \(error.message)")
+            operation.print("the source: \(error.message)")
             return nil
         }
     }
 
     // MARK: Steps
 
-    private func follows(_ leader: ReplicationSource) async throws(PortError) -> Bool {
+    private func follows(_ primary: ReplicationSource) async throws(PortError) -> Bool {
         // A running server that was fenced ignores new settings about its source.
         if try files.isFenced { try await files.stop() }
-        guard try await files.hasFirstLog(with: leader) else { return false }
+        guard try await files.hasFirstWAL(with: primary) else { return false }
         try await files.restoreSettingsOfHost()
-        try await files.follow(leader.place)
+        try await files.follow(primary.place)
         if try await files.dropRecoveryTargets() { try await files.stop() }
         if let settings = try? await files.control().leastSettings { try await files.raiseSettings(to: settings) }
         try await files.start()
-        return try await order.waitUntilFollowing(leader)
+        return try await operation.waitUntilFollowing(primary)
     }
 
     private func remake(
-        after leader: ReplicationSource,
-        replacing lone: DivergedTransactions
+        after primary: ReplicationSource,
+        replacing diverged: DivergedTransactions
     ) async throws(PortError) -> Method {
         switch try await files.condition {
-        case .missing: return try await copy(leader)
+        case .missing: return try await copy(primary)
         case .halfDone:
             try await files.stop()
-            return try await copy(leader)
+            return try await copy(primary)
         case .whole(let control):
             // pg_rewind takes equal timeline numbers for equal histories.
-            let isRewindable = try files.hasPast(of: leader, on: control.timeline, control)
-            guard isRewindable, control.timeline < leader.timeline || lone == .none else {
-                order.print("this server's history is not the source's: copying everything instead")
+            let isRewindable = try files.hasPast(of: primary, on: control.timeline, control)
+            guard isRewindable, control.timeline < primary.timeline || diverged == .none else {
+                operation.print("this server's history is not the source's: copying everything instead")
                 try await files.saveOwnFiles()
-                return try await copy(leader, replacing: lone)
+                return try await copy(primary, replacing: diverged)
             }
-            return control.timeline < leader.timeline ? try await takeBack(lone, from: leader) : .none
+            return control.timeline < primary.timeline ? try await takeBack(diverged, from: primary) : .none
         }
     }
 
-    private func takeBack(_ lone: DivergedTransactions, from leader: ReplicationSource) async throws(PortError)
+    private func takeBack(_ diverged: DivergedTransactions, from primary: ReplicationSource) async throws(PortError)
         -> Method
     {
         try await files.saveOwnFiles()
         try await requireInactive()
         do throws(PortError) {
             try await recover()
-            try await files.requireRewindable(to: leader.place)
-            if lone.answer != nil, try await files.makesTablespaces(try await files.control()) {
+            try await files.requireRewindable(to: primary.place)
+            if diverged.answer != nil, try await files.makesTablespaces(try await files.control()) {
                 throw PortError(.rejected, "a copy of the old data would use the same tablespaces")
             }
         } catch {
-            order.print("\(error.message): copying everything instead")
-            return try await copy(leader, replacing: lone)
+            operation.print("\(error.message): copying everything instead")
+            return try await copy(primary, replacing: diverged)
         }
-        if lone.answer != nil { try await files.keepWhole(lone) }
+        if diverged.answer != nil { try await files.keepWhole(diverged) }
         do throws(PortError) {
-            try await files.rewind(to: leader.place) { () throws(PortError) in try requireSame(leader) }
+            try await files.rewind(to: primary.place) { () throws(PortError) in try requireSame(primary) }
             return .rewind
         } catch {
-            order.print("\(error.message): copying everything instead")
-            return try await copy(leader)
+            operation.print("\(error.message): copying everything instead")
+            return try await copy(primary)
         }
     }
 
-    /// Only a server that was shut down cleanly can be rewound. After a crash it starts once more, and takes no writes.
+    /// Only a server that was shut down cleanly can be rewound. After a crash it starts once more, and accepts no writes.
     private func recover() async throws(PortError) {
         guard try await !files.control().isClean else { return }
-        order.print("the server had not shut down cleanly: starting it to recover")
+        operation.print("the server had not shut down cleanly: starting it to recover")
         try await files.start()
         var pace = Pace()
         while try await !files.control().isStandby {
             guard try await files.isRunning() else { throw PortError(.rejected, "the server does not recover") }
-            if pace.isDue { order.print("waiting for the server to recover") }
+            if pace.isDue { operation.print("waiting for the server to recover") }
             await pace.pause()
         }
         try await files.stop()
     }
 
     private func copy(
-        _ leader: ReplicationSource,
-        replacing lone: DivergedTransactions = .none
+        _ primary: ReplicationSource,
+        replacing diverged: DivergedTransactions = .none
     ) async throws(PortError) -> Method {
-        try await files.requireRoom(toCopy: leader)
-        try await files.copy(from: leader.place, tablespaces: leader.tablespaces, replacing: lone) {
+        try await files.requireDiskSpace(toCopy: primary)
+        try await files.copy(from: primary.place, tablespaces: primary.tablespaces, replacing: diverged) {
             () async throws(PortError) in
-            try requireSame(leader)
+            try requireSame(primary)
             try await requireInactive()
         }
         return .copy
@@ -250,22 +250,25 @@ package struct DatabaseRejoin {
 
     // MARK: What only this server has
 
-    private func loneWrites(beside leader: ReplicationSource) async throws(PortError) -> DivergedTransactions {
+    private func divergedTransactions(beside primary: ReplicationSource) async throws(PortError) -> DivergedTransactions
+    {
         guard case .whole(let control) = try await files.condition else { return .none }
-        try require(control, toFollow: leader)
-        let hasPast = try files.hasPast(of: leader, on: control.timeline, control)
-        if hasPast, control.timeline < leader.timeline { return try await loneWrites(of: control, beside: leader) }
-        let isSameHistory = hasPast && control.timeline == leader.timeline
+        try require(control, toFollow: primary)
+        let hasPast = try files.hasPast(of: primary, on: control.timeline, control)
+        if hasPast, control.timeline < primary.timeline {
+            return try await divergedTransactions(of: control, beside: primary)
+        }
+        let isSameHistory = hasPast && control.timeline == primary.timeline
         switch (try files.isStandby(control), isSameHistory) {
-        case (false, false): return try await writesSincePromotion(control, beside: leader)
+        case (false, false): return try await writesSincePromotion(control, beside: primary)
         case (false, true):
-            try await requireOtherServer(than: leader)
-            return .unknown("both take writes on timeline \(leader.timeline); \(DivergedTransactions.caution)")
+            try await requireOtherServer(than: primary)
+            return .unknown("both take writes on timeline \(primary.timeline); \(DivergedTransactions.caution)")
         case (true, false): return .unknown(Self.otherPast)
         case (true, true):
             // A source sends only what is on its disk. If it has less, it was restored since.
-            guard let end = await furthestPosition(control), end > leader.end,
-                let source = try? ReplicationSource(at: leader.place, within: ServerOperation.patience),
+            guard let end = await furthestPosition(control), end > primary.end,
+                let source = try? ReplicationSource(at: primary.place, within: ServerOperation.patience),
                 end > source.end
             else { return .none }
             return .unknown("the source lacks writes that this server has")
@@ -275,54 +278,54 @@ package struct DatabaseRejoin {
     /// A standby that reconnects streams its last segment anew, so a restored source may have overwritten the end of its WAL files.
     private func furthestPosition(_ control: ControlData) async -> LogPosition? {
         let replayed: LogPosition? =
-            if case .standby(let standby)? = try? order.look() { standby.replayed } else { nil }
-        let written: LogPosition? = await files.logEnd(control)
+            if case .standby(let standby)? = try? operation.probe() { standby.replayed } else { nil }
+        let written: LogPosition? = await files.walEnd(control)
         return [written, replayed, control.start, control.recoveredTo].compactMap { $0 }.max()
     }
 
     /// What was committed here since a promotion by hand, or by a move that was rolled back.
     private func writesSincePromotion(
         _ control: ControlData,
-        beside leader: ReplicationSource
+        beside primary: ReplicationSource
     ) async throws(PortError) -> DivergedTransactions {
-        guard let theirs = try? leader.history(within: ServerOperation.patience),
+        guard let theirs = try? primary.history(within: ServerOperation.patience),
             let fork = files.history(of: control.timeline)?
-                .fork(from: theirs, on: leader.timeline, endingAt: leader.end),
-            let commits = try await files.loneCommits(after: fork, control)
+                .fork(from: theirs, on: primary.timeline, endingAt: primary.end),
+            let commits = try await files.divergedCommits(after: fork, control)
         else { return .unknown("\(Self.otherPast); \(DivergedTransactions.caution)") }
         return .promoted(commits, after: fork)
     }
 
     /// What was committed here since the other server left this one's timeline.
-    private func loneWrites(
+    private func divergedTransactions(
         of control: ControlData,
-        beside leader: ReplicationSource
+        beside primary: ReplicationSource
     ) async throws(PortError) -> DivergedTransactions {
-        let fork = try await leader.fork(from: control.timeline)
-        guard let commits = try await files.loneCommits(after: fork, control) else {
+        let fork = try await primary.fork(from: control.timeline)
+        guard let commits = try await files.divergedCommits(after: fork, control) else {
             return .unknown("this server's log after \(fork) is gone")
         }
         return .known(commits, after: fork)
     }
 
-    private func tell(_ lone: DivergedTransactions) {
-        guard let (commits, fork) = lone.counted else { return }
-        order.print("::output fork=\(fork)")
-        order.print("::output lone_commits=\(commits.count)")
-        if let end = commits.position { order.print("::output lone_bytes=\(fork.gap(to: end))") }
+    private func report(_ diverged: DivergedTransactions) {
+        guard let (commits, fork) = diverged.counted else { return }
+        operation.print("::output fork=\(fork)")
+        operation.print("::output lone_commits=\(commits.count)")
+        if let end = commits.position { operation.print("::output lone_bytes=\(fork.gap(to: end))") }
     }
 
-    private func tellDivergence(from leader: ReplicationSource) async {
+    private func reportDivergence(from primary: ReplicationSource) async {
         do throws(PortError) {
             guard case .whole = try await files.condition else {
-                order.print("this server's data are missing, or only partly replaced")
+                operation.print("this server's data are missing, or only partly replaced")
                 return
             }
-            let lone = try await loneWrites(beside: leader)
-            tell(lone)
-            order.print(lone.summary)
+            let diverged = try await divergedTransactions(beside: primary)
+            report(diverged)
+            operation.print(diverged.summary)
         } catch {
-            order.print(error.message)
+            operation.print(error.message)
         }
     }
 
@@ -330,57 +333,58 @@ package struct DatabaseRejoin {
 
     // MARK: Conditions
 
-    /// A standby does not start with programs of another version, or with lower settings than its source that a person has to raise.
-    private func requireStart(after leader: ReplicationSource) async throws(PortError) {
-        if let own = await files.version, own != leader.version {
-            let remedy = "correct programs, data, stop and start in databases.\(order.name).server"
+    /// A standby does not start with programs of another version, or with lower settings than its source that an
+    /// operator has to raise.
+    private func requireStart(after primary: ReplicationSource) async throws(PortError) {
+        if let own = await files.version, own != primary.version {
+            let remedy = "correct programs, data, stop and start in databases.\(operation.name).server"
             throw PortError(
                 .rejected,
-                "the source runs PostgreSQL \(leader.version), and \(files.definition.programs) has the programs of \(own): \(remedy)"
+                "the source runs PostgreSQL \(primary.version), and \(files.definition.programs) has the programs of \(own): \(remedy)"
             )
         }
-        guard let settings = try? leader.leastSettings(within: ServerOperation.patience) else { return }
+        guard let settings = try? primary.leastSettings(within: ServerOperation.patience) else { return }
         try await files.requireRaisable(settings)
     }
 
     /// A server that may write under the lease is not replaced, and nothing is replaced under an epoch that has ended
-    /// (rules S1, S3). Where this server takes no writes, another one of its region does, under the same lease.
+    /// (rules S1, S3). Where this server accepts no writes, another one of its region does, under the same lease.
     private func requireInactive() async throws(PortError) {
-        if try order.holdsLease(), try await files.mayWrite {
-            let application = order.definition.application
+        if try operation.holdsLease(), try await files.mayWrite {
+            let application = operation.definition.application
             let message = "this host holds the write lease of \(application): other servers follow this one"
             throw PortError(.rejected, message)
         }
-        try order.requireCurrentEpoch()
+        try operation.requireCurrentEpoch()
     }
 
-    private func require(_ control: ControlData, toFollow leader: ReplicationSource) throws(PortError) {
-        guard control.system == leader.system else {
+    private func require(_ control: ControlData, toFollow primary: ReplicationSource) throws(PortError) {
+        guard control.system == primary.system else {
             throw PortError(
                 .rejected,
-                "the source belongs to another cluster (\(leader.system), this server to \(control.system))"
+                "the source belongs to another cluster (\(primary.system), this server to \(control.system))"
             )
         }
     }
 
     /// A primary that does not answer may be the source under another name, unless it does not run.
-    private func requireOtherServer(than leader: ReplicationSource) async throws(PortError) {
+    private func requireOtherServer(than primary: ReplicationSource) async throws(PortError) {
         guard try await files.isRunning() else { return }
-        let starts = [order.place, leader.place.text].compactMap {
+        let starts = [operation.place, primary.place.text].compactMap {
             try? ServerState.start(of: $0, within: ServerOperation.patience)
         }
         guard Set(starts).count < 2 else { return }
-        let key = "databases.\(order.name).server.\(order.definition.sourceKey)"
+        let key = "databases.\(operation.name).server.\(operation.definition.sourceKey)"
         throw PortError(
             .rejected,
-            "both take writes on timeline \(leader.timeline), and the source seems to be this very server: correct \(key)"
+            "both take writes on timeline \(primary.timeline), and the source seems to be this very server: correct \(key)"
         )
     }
 
     /// The connection string may lead to another server than before. One that does not answer now is waited for later.
-    private func requireSame(_ leader: ReplicationSource) throws(PortError) {
-        guard let now = try? order.newestSource() else { return }
-        guard now.system == leader.system, now.timeline >= leader.timeline else {
+    private func requireSame(_ primary: ReplicationSource) throws(PortError) {
+        guard let now = try? operation.newestSource() else { return }
+        guard now.system == primary.system, now.timeline >= primary.timeline else {
             throw PortError(
                 .rejected,
                 "the source was meanwhile replaced by an older server or by one of another cluster"

@@ -4,27 +4,27 @@ import Host
 import Ports
 import PostgreSQL
 
-/// Lets the fenced server of this host take writes again, on a new timeline, and prints its results as hooks do.
+/// Lets the fenced server of this host accept writes again, on a new timeline, and prints its results as hooks do.
 ///
 /// It can be interrupted at any moment and run again.
 package struct DatabaseUnfence: DatabaseWork, Sendable {
-    private let order: ServerOperation
+    private let operation: ServerOperation
     private let isAlone: Bool
     private let files: ServerFiles
 
     /// - Parameters:
-    ///   - order: the server, and on whose behalf it is unfenced.
-    ///   - isAlone: whether a person vouches that no other server takes writes, or was promoted in its place. Other
-    ///     servers that answer are respected all the same.
-    package init(_ order: ServerOperation, isAlone: Bool) {
-        self.order = order
+    ///   - operation: the server, and on whose behalf it is unfenced.
+    ///   - isAlone: whether an operator confirms that no other server accepts writes, or was promoted in its place.
+    ///     Other servers that respond are still respected.
+    package init(_ operation: ServerOperation, isAlone: Bool) {
+        self.operation = operation
         self.isAlone = isAlone
-        files = order.files()
+        files = operation.files()
     }
 
-    /// - Throws: why it takes no writes, and will not.
+    /// - Throws: why it accepts no writes, and will not.
     package func run() async throws(PortError) {
-        if try files.fence != nil { try files.requireRoomForTimeline() }
+        if try files.fence != nil { try files.requireDiskSpaceForTimeline() }
         let lock = try await files.lock()
         defer { lock.release() }
         guard let reason = try files.fence else {
@@ -41,15 +41,15 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
         }
         try requireFence(reason)
         try await files.unfence()
-        tell(outcome.position, outcome.timeline)
+        report(outcome.position, outcome.timeline)
     }
 
     /// Undoes what a move has done to its source: starts the server, and unfences it if it is fenced. One that has become a standby
     /// stays one.
     ///
-    /// - Throws: why it cannot take writes again.
+    /// - Throws: why it cannot accept writes again.
     func restoreOldPrimary() async throws(PortError) {
-        try order.requireCurrentEpoch()
+        try operation.requireCurrentEpoch()
         guard case .whole = try await files.condition else {
             throw PortError(
                 .rejected,
@@ -59,38 +59,38 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
         if try files.fence == nil { try await files.start() } else { try await run() }
     }
 
-    /// Whether it is done; `nil` where that is unknown.
+    /// Whether it is done; `nil` if that is unknown.
     package func isDone() -> Bool? {
         do throws(PortError) {
             if let reason = try files.fence {
-                order.print("not done: it is fenced (\(reason))")
+                operation.print("not done: it is fenced (\(reason))")
                 return false
             }
         } catch {
-            order.print(error.message)
+            operation.print(error.message)
             return nil
         }
         do throws(PostgresFailure) {
-            let state = try order.look()
+            let state = try operation.probe()
             guard case .primary(let own) = state else {
-                order.print("not done: \(state.role)")
+                operation.print("not done: \(state.role)")
                 return false
             }
-            tell(own.end, own.timeline)
+            report(own.end, own.timeline)
             return true
         } catch {
-            order.print(error.message)
+            operation.print(error.message)
             return nil
         }
     }
 
-    private func tell(_ end: LogPosition, _ timeline: Int?) {
-        order.print("::output lsn=\(end)")
-        if let timeline { order.print("::output timeline=\(timeline)") }
-        order.print("is unfenced and takes writes, log at \(end)")
+    private func report(_ end: LogPosition, _ timeline: Int?) {
+        operation.print("::output lsn=\(end)")
+        if let timeline { operation.print("::output timeline=\(timeline)") }
+        operation.print("is unfenced and takes writes, log at \(end)")
     }
 
-    /// The condition throws where this is no longer allowed. It is checked again before each order to the server.
+    /// The condition throws where this is no longer allowed. It is checked again before each command to the server.
     private func promote(
         confirm: @escaping @Sendable () throws(PortError) -> Void
     ) async throws(PortError) -> Promotion.Outcome {
@@ -98,8 +98,8 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
             do throws(PortError) { try confirm() } catch { throw PostgresFailure(.unfit, error.message) }
         }
         do throws(PostgresFailure) {
-            let promotion = Promotion(of: .fenced, at: order.place, note: note, tell: order.print)
-            return try await promotion.run(wasOrdered: true)
+            let promotion = Promotion(of: .fenced, at: operation.place, note: note, report: operation.print)
+            return try await promotion.run(wasRequested: true)
         } catch {
             throw PortError(.rejected, error.message)
         }
@@ -111,14 +111,14 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
         guard try files.fence == reason else { throw PortError(.rejected, "the server was fenced again meanwhile") }
     }
 
-    /// Another server that was ordered to take writes will do so in the end, even when nothing waits for it any more.
-    /// It stops following this one as soon as it has applied everything that this one has.
+    /// Another server with a pending promotion will eventually accept writes, even if nothing waits for it any more. It
+    /// stops following this one as soon as it has applied everything that this one has.
     private func waitForFollowers(on timeline: Int) async throws(PortError) {
         let deadline = SystemTime().instant + Self.longestReturn
         var pace = Pace()
         while !isAlone {
             let others = try requirePlace(on: timeline)
-            switch try? order.look() {
+            switch try? operation.probe() {
             // An earlier run has come this far.
             case .primary?: return
             case .fenced(let own)? where others.allSatisfy { $0.follows(own) }: return
@@ -130,32 +130,32 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
                     "the other server does not follow this one: it may have been ordered to take writes" + Self.remedy
                 )
             }
-            if pace.isDue { order.print("waiting for the other server to follow this one") }
+            if pace.isDue { operation.print("waiting for the other server to follow this one") }
             await pace.pause()
         }
     }
 
-    /// Only the holder of the lease may take writes, and the writes of a server that was promoted in this one's place
+    /// Only the holder of the lease may accept writes, and the writes of a server that was promoted in this one's place
     /// must not be lost.
     ///
     /// - Returns: the states of the other servers.
     @discardableResult
     private func requirePlace(on timeline: Int) throws(PortError) -> [ReplicationState] {
-        try order.requireCurrentEpoch()
-        let hasLease = try order.holdsLease()
+        try operation.requireCurrentEpoch()
+        let hasLease = try operation.holdsLease()
         guard isAlone || hasLease else {
-            let message = "this host does not hold the write lease of \(order.definition.application)"
+            let message = "this host does not hold the write lease of \(operation.definition.application)"
             throw PortError(.rejected, message + Self.remedy)
         }
-        let others = try lookAtOthers()
+        let others = try probeOthers()
         for other in others { try require(other, notBeyond: timeline) }
         return others
     }
 
-    private func lookAtOthers() throws(PortError) -> [ReplicationState] {
+    private func probeOthers() throws(PortError) -> [ReplicationState] {
         var seen: [ReplicationState] = []
         do throws(PortError) {
-            for server in try order.others().servers {
+            for server in try operation.others().servers {
                 do throws(PostgresFailure) {
                     let patience = isAlone ? Self.shortPatience : ServerOperation.patience
                     seen.append(try ReplicationState(of: server.text, within: patience))

@@ -1,17 +1,17 @@
 import Domain
 
-/// What exists only on a server that another one has replaced. Only a person may have it replaced.
+/// What exists only on a server that another one has replaced. Only an operator may allow it to be overwritten.
 enum DivergedTransactions: Hashable {
     case none
     /// The transactions that were committed here after the fork.
     case known(DivergedCommits, after: LogPosition)
     /// The same on a server that was promoted beside the source. It may be the one in charge, so it is never replaced unasked.
     case promoted(DivergedCommits, after: LogPosition)
-    /// It cannot be told, for this reason.
+    /// It cannot be determined, for this reason.
     case unknown(String)
 
-    /// What a person answers who has read how much it is: the number makes sure that no more has come since. `nil` where
-    /// nothing needs to be answered.
+    /// The confirmation of an operator who has read how much it is: the number ensures that no more has been added
+    /// since. `nil` if no confirmation is needed.
     var answer: String? {
         switch self {
         case .none: nil
@@ -21,7 +21,7 @@ enum DivergedTransactions: Hashable {
         }
     }
 
-    /// `nil` where there are none, or they cannot be counted.
+    /// `nil` if there are none, or they cannot be counted.
     var counted: (commits: DivergedCommits, fork: LogPosition)? {
         switch self {
         case .known(let commits, let fork), .promoted(let commits, let fork): (commits, fork)
@@ -29,7 +29,7 @@ enum DivergedTransactions: Hashable {
         }
     }
 
-    /// One sentence for people.
+    /// One sentence for operators.
     var summary: String {
         switch self {
         case .none: return "nothing exists only here"
@@ -57,14 +57,14 @@ extension DivergedTransactions {
     }
 }
 
-/// What a server committed after another was promoted in its place, according to its log (PostgreSQL 15, `pg_waldump`).
+/// What a server committed after another was promoted in its place, according to its WAL (PostgreSQL 15, `pg_waldump`).
 ///
-/// Nobody misses those that have changed nothing but what the server keeps for itself, such as new statistics of a table: that goes on for
-/// as long as a server runs. The probes of agents do not count either.
+/// Transactions that changed only the server's internal data, such as a table's statistics, are no loss: they occur for
+/// as long as a server runs. Agents' probes do not count either.
 struct DivergedCommits: Hashable {
     private var committed = 0
     /// The numbers of these transactions and of their parts.
-    private(set) var lone = RangeSet<Int>()
+    private(set) var diverged = RangeSet<Int>()
     /// Those of all that have ended since, also without a trace: much fewer ranges. A row that only this server has
     /// shows one of them as its `xmin`.
     private(set) var ended = RangeSet<Int>()
@@ -88,33 +88,33 @@ struct DivergedCommits: Hashable {
 
     /// Reads a line of the program's output.
     mutating func take(_ line: String) {
-        guard let record = LogRecord(line) else { return }
+        guard let record = WALRecord(line) else { return }
         let number = record.transaction
         switch record.manager {
         case "Transaction": take(record)
         case "LogicalMessage":
-            if record.deed.contains(Self.probe) { probes.insert(number) } else { work.insert(number) }
+            if record.details.contains(Self.probe) { probes.insert(number) } else { work.insert(number) }
         case "Standby":
             // `RUNNING_XACTS nextXid 734 latestCompletedXid 732 …`
-            guard firstWhole == nil, record.deed.hasPrefix("RUNNING_XACTS nextXid ") else { return }
-            firstWhole = record.deed.split(separator: " ").dropFirst(2).first.flatMap { UInt32($0) }
-        case _ where number != 0 && !work.contains(number) && !Self.isUpkeep(record.deed): work.insert(number)
+            guard firstWhole == nil, record.details.hasPrefix("RUNNING_XACTS nextXid ") else { return }
+            firstWhole = record.details.split(separator: " ").dropFirst(2).first.flatMap { UInt32($0) }
+        case _ where number != 0 && !work.contains(number) && !Self.isUpkeep(record.details): work.insert(number)
         case _: break
         }
     }
 
-    private mutating func take(_ record: LogRecord) {
+    private mutating func take(_ record: WALRecord) {
         // `COMMIT 2026-01-31 …`, `COMMIT_PREPARED 732: 2026-01-31 …`, `PREPARE gid NAME: 2026-01-31 …`
-        let verb = record.deed.prefix { $0 != " " }
-        let other = record.deed.dropFirst(verb.count + 1).prefix { $0 != ":" }
+        let verb = record.details.prefix { $0 != " " }
+        let other = record.details.dropFirst(verb.count + 1).prefix { $0 != ":" }
         let number = UInt32(other) ?? record.transaction
         let family = [number] + record.subtransactions
-        var isLone = false
+        var isDiverged = false
         switch verb {
         case "COMMIT":
             let isProbe = probes.contains(number) && work.isDisjoint(with: family)
-            isLone = !isProbe && !family.allSatisfy(hasDoneNothing)
-        case "COMMIT_PREPARED": isLone = true
+            isDiverged = !isProbe && !family.allSatisfy(hasDoneNothing)
+        case "COMMIT_PREPARED": isDiverged = true
         case "PREPARE":
             prepared.insert(number)
             note(record)
@@ -122,7 +122,7 @@ struct DivergedCommits: Hashable {
         case _: return
         }
         if verb != "PREPARE" { prepared.remove(number) }
-        if isLone {
+        if isDiverged {
             committed += 1
             note(record)
         }
@@ -130,7 +130,7 @@ struct DivergedCommits: Hashable {
         for number in family {
             let range = Int(number)..<Int(number) + 1
             ended.insert(contentsOf: range)
-            if isLone { lone.insert(contentsOf: range) }
+            if isDiverged { diverged.insert(contentsOf: range) }
             work.remove(number)
         }
     }
@@ -142,8 +142,8 @@ struct DivergedCommits: Hashable {
         return Int32(bitPattern: number &- firstWhole) >= 0
     }
 
-    private mutating func note(_ record: LogRecord) {
-        let time = record.deed.prefix { $0 != ";" }.split(separator: " ").suffix(3).joined(separator: " ")
+    private mutating func note(_ record: WALRecord) {
+        let time = record.details.prefix { $0 != ";" }.split(separator: " ").suffix(3).joined(separator: " ")
         first = first ?? time
         last = time
         position = record.position
@@ -151,9 +151,9 @@ struct DivergedCommits: Hashable {
 
     /// Whether only the server's own statistics change. Their tables have the numbers that `initdb` gave them, which no
     /// user's table can have; `INPLACE` changes figures about a table (PostgreSQL 15, `pg_statistic.h`, `heapam_xlog.h`).
-    private static func isUpkeep(_ deed: Substring) -> Bool {
-        let isAside = ["INPLACE", "PRUNE", "VACUUM", "VISIBLE", "FREEZE_PAGE"].contains { deed.hasPrefix($0) }
-        return isAside || LogRecord.relation(in: deed).last.map(statistics.contains) ?? false
+    private static func isUpkeep(_ details: Substring) -> Bool {
+        let isAside = ["INPLACE", "PRUNE", "VACUUM", "VISIBLE", "FREEZE_PAGE"].contains { details.hasPrefix($0) }
+        return isAside || WALRecord.relation(in: details).last.map(statistics.contains) ?? false
     }
 
     /// `pg_statistic`, `pg_statistic_ext_data`, and what they keep apart.
@@ -161,7 +161,7 @@ struct DivergedCommits: Hashable {
     private static let probe = #"prefix "holdfast";"#
 }
 
-/// How many rows of which tables lone transactions have changed, according to the server's log.
+/// How many rows of which tables the diverged transactions have changed, according to the server's WAL.
 struct DivergedChanges: Hashable {
     struct Rows: Hashable {
         var inserted = 0
@@ -169,7 +169,7 @@ struct DivergedChanges: Hashable {
         var deleted = 0
     }
 
-    private let lone: RangeSet<Int>
+    private let diverged: RangeSet<Int>
     /// By the number of a table's file in a database (`pg_relation_filenode`), with the database's own number before it.
     private(set) var rows: [Relation: Rows] = [:]
 
@@ -178,18 +178,18 @@ struct DivergedChanges: Hashable {
         var file: UInt32
     }
 
-    init(of commits: DivergedCommits) { lone = commits.lone }
+    init(of commits: DivergedCommits) { diverged = commits.diverged }
 
     /// The parts of the server whose records are needed.
     static let managers = ["Heap", "Heap2", "Sequence"]
 
     /// Reads a line of `pg_waldump`.
     mutating func take(_ line: String) {
-        guard let record = LogRecord(line), lone.contains(Int(record.transaction)),
-            let relation = Relation(record.deed), rows[relation] != nil || rows.count < Self.mostRelations
+        guard let record = WALRecord(line), diverged.contains(Int(record.transaction)),
+            let relation = Relation(record.details), rows[relation] != nil || rows.count < Self.mostRelations
         else { return }
         // `MULTI_INSERT+INIT 5 tuples flags …`
-        let words = record.deed.split(separator: " ", maxSplits: 2)
+        let words = record.details.split(separator: " ", maxSplits: 2)
         switch words.first?.prefix(while: { $0 != "+" }) {
         case "INSERT": rows[relation, default: Rows()].inserted += 1
         case "MULTI_INSERT": rows[relation, default: Rows()].inserted += Int(words[1]) ?? 0
@@ -201,32 +201,32 @@ struct DivergedChanges: Hashable {
         }
     }
 
-    /// More than anybody would look through.
+    /// More than an operator would read.
     private static let mostRelations = 2000
 }
 
 extension DivergedChanges.Relation {
-    /// From `… rel 1663/5/16385 …`; `nil` where it is one of the server's own.
-    fileprivate init?(_ deed: Substring) {
-        let numbers = LogRecord.relation(in: deed)
-        guard numbers.count == 3, numbers[2] >= LogRecord.firstFileOfUsers else { return nil }
+    /// From `… rel 1663/5/16385 …`; `nil` if it is one of the server's own.
+    fileprivate init?(_ details: Substring) {
+        let numbers = WALRecord.relation(in: details)
+        guard numbers.count == 3, numbers[2] >= WALRecord.firstFileOfUsers else { return nil }
         self.init(database: numbers[1], file: numbers[2])
     }
 }
 
-/// A record of a server's log, as `pg_waldump` prints it (PostgreSQL 15).
+/// A record of a server's WAL, as `pg_waldump` prints it (PostgreSQL 15).
 ///
 /// Such as `rmgr: Heap len (rec/tot): 61/61, tx: 725, lsn: 0/01528868, prev 0/01528800, desc: INSERT off 1 …`.
-struct LogRecord {
+struct WALRecord {
     /// Which part of the server wrote it, such as `Heap` or `Transaction`.
     let manager: Substring
     /// The transaction; 0 for none.
     let transaction: UInt32
     let position: LogPosition?
     /// What it does.
-    let deed: Substring
+    let details: Substring
 
-    /// `nil` for anything else that the program prints. A long log has millions of lines, so bytes are compared.
+    /// `nil` for anything else that the program prints. WAL can have millions of records, so bytes are compared.
     init?(_ line: String) {
         guard line.utf8.starts(with: Self.head) else { return nil }
         let parts = line.utf8.split(separator: UInt8(ascii: ","), maxSplits: 4)
@@ -234,12 +234,12 @@ struct LogRecord {
         manager = Substring(parts[0].dropFirst(Self.head.count).prefix { $0 != UInt8(ascii: " ") })
         self.transaction = transaction
         position = LogPosition(String(Self.value(parts[2])))
-        deed = Substring(parts[4].dropFirst(" desc: ".utf8.count))
+        details = Substring(parts[4].dropFirst(" desc: ".utf8.count))
     }
 
     /// Those that end with it: `…; subxacts: 727 728; …`.
     var subtransactions: [UInt32] {
-        let parts = deed.firstRange(of: "subxacts: ").map { deed[$0.upperBound...].prefix { $0 != ";" } }
+        let parts = details.firstRange(of: "subxacts: ").map { details[$0.upperBound...].prefix { $0 != ";" } }
         return parts?.split(separator: " ").compactMap { UInt32($0) } ?? []
     }
 
@@ -247,9 +247,9 @@ struct LogRecord {
     static let firstFileOfUsers: UInt32 = 16384
 
     /// The numbers of the first file that it changes: tablespace, database, and its own.
-    static func relation(in deed: Substring) -> [UInt32] {
-        guard let mark = deed.firstRange(of: "rel ") else { return [] }
-        let path = deed[mark.upperBound...].prefix { $0.isNumber || $0 == "/" }
+    static func relation(in details: Substring) -> [UInt32] {
+        guard let mark = details.firstRange(of: "rel ") else { return [] }
+        let path = details[mark.upperBound...].prefix { $0.isNumber || $0 == "/" }
         return path.split(separator: "/").compactMap { UInt32($0) }
     }
 

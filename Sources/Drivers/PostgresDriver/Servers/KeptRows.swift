@@ -5,8 +5,8 @@ import Ports
 import PostgreSQL
 import Synchronization
 
-/// Writes the rows that only old data have into a file beside them, which people can look at and apply. Only the owner of
-/// the data can read it.
+/// Writes the rows that only the old data has into a file beside it, which operators can review and apply. Only the
+/// owner of the data can read it.
 struct KeptRows {
     private let files: ServerFiles
     private let kept: ServerFiles.Kept
@@ -24,13 +24,13 @@ struct KeptRows {
         let words = (TextFile.read(kept.note) ?? "").split(separator: " ")
         let control = try await old.control()
         if let fork = words.first.flatMap({ LogPosition(String($0)) }),
-            let commits = try await old.loneCommits(after: fork, control)
+            let commits = try await old.divergedCommits(after: fork, control)
         {
-            files.tell("writing the rows that only the old data have to \(kept.rows)")
+            files.report("writing the rows that only the old data have to \(kept.rows)")
             let changes = try await old.changes(of: commits, after: fork, control)
             try await write(commits, changes)
         } else {
-            files.tell("it is not known which rows only the old data have: compare both servers")
+            files.report("it is not known which rows only the old data have: compare both servers")
         }
         try await files.programs.run(["rm", "-f", kept.note])
     }

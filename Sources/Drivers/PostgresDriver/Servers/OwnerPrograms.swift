@@ -17,18 +17,18 @@ struct OwnerPrograms: Sendable {
     ///   - arguments: the program and its arguments.
     ///   - environment: additional variables.
     ///   - input: its standard input.
-    ///   - tell: receives each line of its output.
+    ///   - report: receives each line of its output.
     /// - Throws: ``PortError/Code/rejected`` with the reason that it printed when it fails.
     func run(
         _ arguments: [String],
         environment: [String: String] = [:],
         input: String = "",
-        tell: @escaping @Sendable (String) -> Void = { _ in }
+        report: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws(PortError) {
         let reason = Mutex(FailureReason())
         let (end, _) = await end(of: arguments, environment: environment, input: input) { line in
             reason.withLock { $0.read(line) }
-            tell(line)
+            report(line)
         }
         guard end != .exited(0) else { return }
         let name = arguments[0].split(separator: "/").last ?? ""
@@ -42,17 +42,17 @@ struct OwnerPrograms: Sendable {
         of arguments: [String],
         environment: [String: String] = [:],
         input: String = "",
-        tell: @escaping @Sendable (String) -> Void = { _ in }
-    ) async -> (CommandEnd, lastWords: String) {
+        report: @escaping @Sendable (String) -> Void = { _ in }
+    ) async -> (CommandEnd, String) {
         let command = command(arguments, environment: environment, input: input)
-        return await command.run(within: limit, tell: tell)
+        return await command.run(within: limit, tell: report)
     }
 
     /// The program, ready to run.
     func command(_ arguments: [String], environment: [String: String] = [:], input: String = "") -> Command {
         Command(
             Command.withoutSecrets + Command.endingWithThis + arguments,
-            environment: environment.merging(Command.plainSpeech) { own, _ in own },
+            environment: environment.merging(Command.plainLocale) { own, _ in own },
             user: user,
             input: input
         )
@@ -64,7 +64,7 @@ extension Command {
     /// setting (prctl(2), `PR_SET_PDEATHSIG`).
     static let endingWithThis = ["setpriv", "--pdeathsig", "KILL", "--"]
     /// The environment for programs whose output is parsed.
-    static let plainSpeech = ["LC_ALL": "C", "TZ": "UTC"]
+    static let plainLocale = ["LC_ALL": "C", "TZ": "UTC"]
     /// Starts a program without the agent's keys to buckets: the owner of a server may let others read its environment.
     static let withoutSecrets = ["env"] + AWSCredentials.secretVariables.flatMap { ["-u", $0] }
 }

@@ -4,7 +4,7 @@ import Glibc
 import Host
 import Ports
 
-// The old data, whole: people can start them beside the server that has replaced them, and read what only they have.
+// The complete old data: operators can start it beside the server that has replaced it, and read the diverged rows.
 extension ServerFiles {
     /// Old data beside the present ones.
     struct Kept: Hashable {
@@ -29,16 +29,16 @@ extension ServerFiles {
     }
 
     /// Chooses a place for old data, and notes what only they have. The note comes first: data without one count as done.
-    func placeForOldData(with lone: DivergedTransactions) async throws(PortError) -> Kept {
+    func placeForOldData(with diverged: DivergedTransactions) async throws(PortError) -> Kept {
         let kept = Kept(place: try freePlace("before"))
-        if let note = lone.note { try await replace(kept.note, with: note) }
+        if let note = diverged.note { try await replace(kept.note, with: note) }
         return kept
     }
 
     /// Whether an earlier run has kept the same data already.
-    func isKept(_ lone: DivergedTransactions) throws(PortError) -> Bool {
-        guard case .known = lone else { return false }
-        return try unfinished().contains { TextFile.read($0.note) == lone.note }
+    func isKept(_ diverged: DivergedTransactions) throws(PortError) -> Bool {
+        guard case .known = diverged else { return false }
+        return try unfinished().contains { TextFile.read($0.note) == diverged.note }
     }
 
     /// Removes copies that were never completed.
@@ -47,11 +47,11 @@ extension ServerFiles {
         if !remains.isEmpty { try await programs.run(["rm", "-rf"] + remains.map { "\(aside)/\($0)" }) }
     }
 
-    /// Copies the data of the stopped server, with its log and its tablespaces from wherever they lie.
-    func keepWhole(_ lone: DivergedTransactions) async throws(PortError) {
-        guard try !isKept(lone) else { return }
-        let kept = try await placeForOldData(with: lone)
-        tell("copying the old data to \(kept.place)")
+    /// Copies the data of the stopped server, with its WAL and its tablespaces from wherever they lie.
+    func keepWhole(_ diverged: DivergedTransactions) async throws(PortError) {
+        guard try !isKept(diverged) else { return }
+        let kept = try await placeForOldData(with: diverged)
+        report("copying the old data to \(kept.place)")
         let names = try names(in: data).filter { Self.isData($0) && !Self.leftOut.contains($0) }
         try await programs.run(["sh", "-euc", Self.copying, "sh", data, "\(kept.place).new"] + names)
         try await programs.run(["sync", "--file-system", "\(kept.place).new"])
@@ -63,12 +63,12 @@ extension ServerFiles {
         from=$1 to=$2; shift 2; rm -rf "$to"; mkdir -m 700 "$to"; cd "$from"
         cp -RL --preserve=mode,timestamps --reflink=auto -- "$@" "$to/"
         """
-    /// Without a configuration nobody can start the copy by mistake until it has its own.
+    /// Without a configuration the copy cannot be started by mistake before it has its own.
     private static let leftOut = ["postgresql.auto.conf", "postmaster.pid", "standby.signal", "recovery.signal"]
 
     // MARK: Reading them
 
-    /// Gives old data a configuration with which they can be read and nothing else: they cannot take writes, be reached
+    /// Gives old data a configuration with which they can be read and nothing else: they cannot accept writes, be reached
     /// from elsewhere, replicate or archive.
     func makeReadable(_ kept: Kept) async throws(PortError) {
         let least = try await files(of: kept).control().leastSettings.map { "\($0) = \($1)" }.sorted()
@@ -76,7 +76,7 @@ extension ServerFiles {
         try await programs.run(["sh", "-euc", Self.preparation, "sh", kept.place, settings])
     }
 
-    /// How a person reads them, line by line.
+    /// Instructions for reading them, line by line.
     func reading(of kept: Kept) -> [String] {
         func line(_ words: [String]) -> String {
             let user = geteuid() == 0 ? ["runuser", "-u", definition.owner, "--"] : []
@@ -98,7 +98,7 @@ extension ServerFiles {
     func files(of kept: Kept) -> ServerFiles {
         var definition = definition
         definition.data = ConfiguredPath(kept.place)
-        return ServerFiles(definition, tell: tell)
+        return ServerFiles(definition, report: report)
     }
 
     /// Its own configuration has gone on to the new data.
@@ -126,7 +126,7 @@ extension ServerFiles {
 }
 
 extension DivergedTransactions {
-    /// What has to be known to find their rows later; `nil` where there are none.
+    /// What has to be known to find their rows later; `nil` if there are none.
     fileprivate var note: String? {
         guard answer != nil else { return nil }
         guard let (commits, fork) = counted else { return "unknown" }

@@ -48,7 +48,7 @@ extension ServerFiles {
             try await programs.run(["cp", "-p", settingsFile, earlier])
         }
         if try exists(unreadable) {
-            tell("\(definition.owner) cannot read some files in the data directory: they were moved to \(unreadable)")
+            report("\(definition.owner) cannot read some files in the data directory: they were moved to \(unreadable)")
         }
         try await programs.run(["sync", "--file-system", "\(ownFiles).new"])
         try await programs.run(["rm", "-rf", ownFiles])
@@ -87,8 +87,8 @@ extension ServerFiles {
         }
     }
 
-    /// Whether an entry of the data directory is PostgreSQL's own (PostgreSQL 15, 73.1), or an extension's. What people have put there may
-    /// begin alike: `pg_hba.conf.bak`, `backup_nightly.sh`.
+    /// Whether an entry of the data directory is PostgreSQL's own (PostgreSQL 15, 73.1), or an extension's. Operators'
+    /// own files may have similar names: `pg_hba.conf.bak`, `backup_nightly.sh`.
     static func isData(_ name: String) -> Bool {
         dataNames.contains(name) || name.hasPrefix("pg_") && !name.contains(".") && name != "pg_log"
     }
@@ -117,7 +117,7 @@ extension ServerFiles {
     /// Removes what the source does not have, and copies what has changed there (`pg_rewind`).
     ///
     /// - Parameters:
-    ///   - source: the server that takes writes.
+    ///   - source: the server that accepts writes.
     ///   - confirm: throws where it was the wrong server.
     /// - Throws: the program's message where it fails. The files are then unusable, and marked as such.
     func rewind(to source: ConnectionString, confirm: () throws(PortError) -> Void) async throws(PortError) {
@@ -127,7 +127,7 @@ extension ServerFiles {
         // from half the data, however this ends.
         try await programs.run(["chmod", "o+x", data])
         try await stop()
-        try await programs.run(rewinding(to: source) + ["--progress"], environment: source.environment, tell: tell)
+        try await programs.run(rewinding(to: source) + ["--progress"], environment: source.environment, report: report)
         try confirm()
         try await restoreOwnFiles(to: data)
         try await programs.run(["chmod", "o-x", data])
@@ -140,15 +140,15 @@ extension ServerFiles {
     /// Copies all of the source's data (`pg_basebackup`), and keeps the old data in another place.
     ///
     /// - Parameters:
-    ///   - source: the server that takes writes.
+    ///   - source: the server that accepts writes.
     ///   - tablespaces: where its tablespaces are.
-    ///   - lone: what only the old data have.
+    ///   - diverged: what only the old data has.
     ///   - confirm: throws where it was the wrong server, or the old data may no longer be replaced.
     /// - Throws: the program's message where it fails; the old data are then unchanged.
     func copy(
         from source: ConnectionString,
         tablespaces: [String],
-        replacing lone: DivergedTransactions,
+        replacing diverged: DivergedTransactions,
         confirm: () async throws(PortError) -> Void
     ) async throws(PortError) {
         let copy = "\(aside)/copy"
@@ -157,18 +157,18 @@ extension ServerFiles {
             program("pg_basebackup"), "--pgdata=\(copy)", "--dbname=\(source.withoutPassword)", "--write-recovery-conf",
             "--wal-method=stream", "--checkpoint=fast", "--progress", "--no-password",
         ]
-        let places = try await free(tablespaces) + ownLog()
-        try await programs.run(arguments + places, environment: source.environment, tell: tell)
+        let places = try await free(tablespaces) + ownWAL()
+        try await programs.run(arguments + places, environment: source.environment, report: report)
         try await restoreOwnFiles(to: copy)
         // The server may have been started meanwhile.
         try await stop()
         try await confirm()
         if try exists(data) {
-            let place = try await placeForOldData(with: lone).place
+            let place = try await placeForOldData(with: diverged).place
             try await move(data, to: place)
             try await ServerProcesses(data: place).end()
-            let advice = lone.answer == nil ? ": remove them when they are no longer needed" : ""
-            tell("the old data are now in \(([place] + links(in: place)).joined(separator: ", "))\(advice)")
+            let advice = diverged.answer == nil ? ": remove them when they are no longer needed" : ""
+            report("the old data are now in \(([place] + links(in: place)).joined(separator: ", "))\(advice)")
         }
         try await move(copy, to: data)
         try await programs.run(["rm", "-f", mark])
@@ -186,15 +186,15 @@ extension ServerFiles {
         return arguments
     }
 
-    /// A log that has a disk of its own keeps it.
-    private func ownLog() async throws(PortError) -> [String] {
+    /// WAL that has its own disk stays on it.
+    private func ownWAL() async throws(PortError) -> [String] {
         let link = "\(data)/pg_wal"
         guard (try? FileManager.default.destinationOfSymbolicLink(atPath: link)) != nil else { return [] }
         let old = Self.resolved(link)
         // Beside a mount point is another disk.
         let isMounted = await programs.end(of: ["mountpoint", "-q", old]).0 == .exited(0)
-        let place = try await freeDirectory(isMounted ? "\(old)/\(Self.innerLog)" : old)
-        tell("the log goes to \(place)")
+        let place = try await freeDirectory(isMounted ? "\(old)/\(Self.innerWAL)" : old)
+        report("the log goes to \(place)")
         return ["--waldir=\(place)"]
     }
 
@@ -209,15 +209,15 @@ extension ServerFiles {
         return free
     }
 
-    private static let innerLog = "log"
+    private static let innerWAL = "log"
 
-    /// Where the log and the tablespaces of old data lie that have places of their own. The new log may be inside the old one's
-    /// directory.
+    /// Where the old data's WAL and tablespaces are, if they have their own locations. The new WAL may be inside the
+    /// old WAL's directory.
     private func links(in data: String) -> [String] {
         let spaces = ((try? names(in: "\(data)/pg_tblspc")) ?? []).map { "\(data)/pg_tblspc/\($0)" }
         return (["\(data)/pg_wal"] + spaces).compactMap {
             guard let place = try? FileManager.default.destinationOfSymbolicLink(atPath: $0) else { return nil }
-            return (try? exists("\(place)/\(Self.innerLog)")) == true ? "\(place)/0*" : place
+            return (try? exists("\(place)/\(Self.innerWAL)")) == true ? "\(place)/0*" : place
         }
     }
 
@@ -229,33 +229,34 @@ extension ConnectionString {
     var environment: [String: String] { password.map { ["PGPASSWORD": $0] } ?? [:] }
 }
 
-// Whether there is room for what a rejoin writes, before it changes anything.
+// Checks that there is disk space for what a rejoin writes, before it changes anything.
 extension ServerFiles {
     /// - Parameters:
     ///   - source: the server whose data come here.
-    ///   - lone: what only the present data have.
+    ///   - diverged: what only the present data has.
     /// - Throws: ``PortError/Code/rejected``, with how much is missing and where.
-    func requireRoom(forDataOf source: ReplicationSource, replacing lone: DivergedTransactions) async throws(PortError)
+    func requireDiskSpace(forDataOf source: ReplicationSource, replacing diverged: DivergedTransactions)
+        async throws(PortError)
     {
-        guard case .whole(let control) = try await condition, lone != .none else { return }
-        guard control.canBeRewound, case .known = lone else { return try await requireRoom(toCopy: source) }
-        // One that does not tell, or only slowly, is not known to be too large.
+        guard case .whole(let control) = try await condition, diverged != .none else { return }
+        guard control.canBeRewound, case .known = diverged else { return try await requireDiskSpace(toCopy: source) }
+        // A source that does not report its size, or only slowly, is not known to be too large.
         guard let sizes = try? source.sizes(within: Self.longestCount) else { return }
         let own = try await size { $0 != "pg_wal" && $0 != "pg_tblspc" }
         var needs = [(max(0, sizes.data - own), data), (sizes.log, Self.resolved("\(data)/pg_wal"))]
         // With everything that their links lead to.
-        if lone.answer != nil, try !isKept(lone) { needs.append((try await size { _ in true }, data)) }
-        try Self.requireRoom(for: needs)
+        if diverged.answer != nil, try !isKept(diverged) { needs.append((try await size { _ in true }, data)) }
+        try Self.requireDiskSpace(for: needs)
     }
 
     /// The present data stay until all of the others are there.
-    func requireRoom(toCopy source: ReplicationSource) async throws(PortError) {
+    func requireDiskSpace(toCopy source: ReplicationSource) async throws(PortError) {
         guard let sizes = try? source.sizes(within: Self.longestCount) else { return }
         let spaces = sizes.tablespaces.sorted { $0.key < $1.key }.map { ($0.value, $0.key) }
-        try Self.requireRoom(for: [(sizes.data, data)] + spaces)
+        try Self.requireDiskSpace(for: [(sizes.data, data)] + spaces)
     }
 
-    private static func requireRoom(for needs: [(Int64, String)]) throws(PortError) {
+    private static func requireDiskSpace(for needs: [(Int64, String)]) throws(PortError) {
         var disks: [UInt64: (free: Int64, needed: Int64, place: String)] = [:]
         for (bytes, place) in needs {
             // A tablespace's directory may not be there yet.

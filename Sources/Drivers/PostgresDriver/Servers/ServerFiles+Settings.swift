@@ -5,9 +5,9 @@ import Ports
 import PostgreSQL
 import Synchronization
 
-// The server's source, and whether it may take writes, also after later starts.
+// The server's source, and whether it may accept writes, also after later starts.
 extension ServerFiles {
-    /// Whether it takes no writes, not even after a restart.
+    /// Whether it accepts no writes, not even after a restart.
     var isReadOnly: Bool {
         get async throws(PortError) {
             guard try exists(signal) else { return false }
@@ -16,7 +16,7 @@ extension ServerFiles {
         }
     }
 
-    /// Whether the server may take writes when it is started, or was started already.
+    /// Whether the server may accept writes when it is started, or was started already.
     var mayWrite: Bool {
         get async throws(PortError) {
             guard try exists(controlFile), try !exists(mark) else { return false }
@@ -53,31 +53,32 @@ extension ServerFiles {
         }
     }
 
-    /// Why it was fenced; `nil` where it was not.
+    /// Why it was fenced; `nil` if it was not.
     var fence: String? { get throws(PortError) { try settings.fence } }
 
     /// Makes the server read-only from its next start on.
     func fence(because reason: String) async throws(PortError) {
         // The settings come first: when it starts as a standby, it must follow no server.
         try await change { $0.fence(because: reason) }
-        // Only its name counts, so it needs no room.
+        // Only its name counts, so it needs no disk space.
         try await programs.run(["sh", "-c", #"umask 077 && : >>"$1" && sync "$1" "${1%/*}""#, "sh", signal])
     }
 
-    /// Frees room on the disk of a stopped server: removes the files that it would remove at its next start (PostgreSQL 15,
-    /// `RelationCacheInitFileRemove`, `RemovePgTempFiles`).
+    /// Frees space on the disk of a stopped server: removes the files that it would remove at its next start
+    /// (PostgreSQL 15, `RelationCacheInitFileRemove`, `RemovePgTempFiles`).
     func removeTransientFiles() async throws(PortError) {
         let script = #"cd "$1" && rm -rf global/pg_internal.init base/*/pg_internal.init base/pgsql_tmp/*"#
         try await programs.run(["sh", "-c", script, "sh", data])
     }
 
-    /// A promotion copies a segment of WAL to the new timeline. Without room for that the server crashes, and does not start again.
+    /// A promotion copies a segment of WAL to the new timeline. Without space for that the server crashes, and does not
+    /// start again.
     ///
     /// - Throws: ``PortError/Code/rejected`` where its disk has less.
-    func requireRoomForTimeline() throws(PortError) {
+    func requireDiskSpaceForTimeline() throws(PortError) {
         let wal = "\(data)/pg_wal"
         var segment = stat()
-        guard let free = DiskSpace(at: wal)?.free, let name = try? logNames().first(where: LogArchive.isSegment),
+        guard let free = DiskSpace(at: wal)?.free, let name = try? walFileNames().first(where: WALArchive.isSegment),
             stat("\(wal)/\(name)", &segment) == 0, free < segment.st_size
         else { return }
         let needed = Int64(segment.st_size).asSize
@@ -90,7 +91,7 @@ extension ServerFiles {
     /// Stores that a fenced server was a standby before.
     func noteStandby() async throws(PortError) { try await change { $0.noteStandby() } }
 
-    /// Removes the fence from the settings of a server that takes writes now.
+    /// Removes the fence from the settings of a server that accepts writes now.
     func unfence() async throws(PortError) {
         // In this order, for the same reason.
         try await programs.run(["rm", "-f", signal])
@@ -124,7 +125,7 @@ extension ServerFiles {
         {
             guard let own = await setting(name), own != value else { continue }
             try await change { $0.set(name, to: value) }
-            tell("\(name) is \(own) here, with which it would not follow: set it to '\(value)'")
+            report("\(name) is \(own) here, with which it would not follow: set it to '\(value)'")
             isChanged = true
         }
         return isChanged
@@ -160,7 +161,7 @@ extension ServerFiles {
             guard let own = await setting(name).flatMap({ Int($0) }), own < least else { continue }
             try await requireRaisable([name: least])
             try await change { $0.set(name, to: "\(least)") }
-            tell("\(name) is \(own) here, and \(least) at the source: raising it")
+            report("\(name) is \(own) here, and \(least) at the source: raising it")
             raised.append("\(name) from \(own) to \(least)")
         }
         return raised
@@ -194,8 +195,8 @@ extension ServerFiles {
         }
     }
 
-    /// For a full disk, where no second file fits: the last block of a small file usually has room. Nothing is written unless all
-    /// fits, and empty lines cover the rest of a longer text.
+    /// For a full disk, where no second file fits: the last block of a small file usually has space. Nothing is written
+    /// unless all fits, and empty lines cover the rest of a longer text.
     private func overwrite(_ path: String, with text: String) async throws(PortError) {
         let padding = max(0, (TextFile.read(path)?.utf8.count ?? 0) - text.utf8.count)
         let whole = text + String(repeating: "\n", count: padding)
@@ -240,7 +241,7 @@ extension ServerFiles {
     /// Logs in to the source as the server's owner, who may not be able to read the files that the connection string
     /// names.
     ///
-    /// - Returns: why it is refused; `nil` where it is not.
+    /// - Returns: why it is refused; `nil` if it is not.
     func refusal(by source: ConnectionString) async -> String? {
         let arguments = [
             program("psql"), "--no-psqlrc", "--no-password", "--output=/dev/null", "--command=IDENTIFY_SYSTEM",
@@ -268,7 +269,7 @@ extension ServerFiles {
             }
             place.files[name] = "\(data)/source.\(name)"
             try await replace("\(data)/source.\(name)", with: text)
-            tell("\(definition.owner) cannot read \(path): copied it to \(data)/source.\(name)")
+            report("\(definition.owner) cannot read \(path): copied it to \(data)/source.\(name)")
         }
         return place
     }
@@ -277,7 +278,7 @@ extension ServerFiles {
     /// old source, and a copy of a server has none. Where that fails, the server uses no slot.
     ///
     /// - Parameters:
-    ///   - source: the server that takes writes.
+    ///   - source: the server that accepts writes.
     ///   - isWaiting: whether this server has been without a connection for so long that a connection through its slot
     ///     must be another's.
     /// - Throws: ``PortError/Code/rejected`` where the server's settings cannot be changed.
@@ -292,19 +293,21 @@ extension ServerFiles {
         ]
         do throws(PortError) {
             if old?.isActive == true { throw PortError(.rejected, "another standby uses it") }
-            // A slot whose log was removed keeps nothing any more, and no standby can use it.
+            // A slot whose WAL was removed keeps nothing any more, and no standby can use it.
             if old != nil { try await programs.run(slot + ["--drop-slot"], environment: source.environment) }
             try await programs.run(slot + ["--create-slot", "--if-not-exists"], environment: source.environment)
-            tell("the source had no replication slot \(name), which this server's primary_slot_name names: created it")
+            report(
+                "the source had no replication slot \(name), which this server's primary_slot_name names: created it"
+            )
         } catch {
-            tell(
+            report(
                 "the source has no replication slot \(name) for this server, which goes on without one: \(error.message)"
             )
             try await leaveSlot()
         }
     }
 
-    /// The value in the server's files and in the arguments of its last start; `nil` where that is unknown.
+    /// The value in the server's files and in the arguments of its last start; `nil` if that is unknown.
     ///
     /// - Parameters:
     ///   - name: the setting.
@@ -324,8 +327,8 @@ extension ServerFiles {
     /// Names with a dot are free for others (PostgreSQL 15, 20.16).
     private static let nothing = "holdfast.nothing"
 
-    /// Whether a server that was rewound or copied finds its first log, here or at its source.
-    func hasFirstLog(with leader: ReplicationSource) async throws(PortError) -> Bool {
+    /// Whether a rewound or copied server finds the first WAL that it needs, here or at its source.
+    func hasFirstWAL(with primary: ReplicationSource) async throws(PortError) -> Bool {
         // `START WAL LOCATION: 0/2000028 (file 000000010000000000000002)`
         let label = TextFile.read("\(data)/backup_label")?.split(separator: "\n") ?? []
         let words = label.first { $0.hasPrefix("START WAL LOCATION: ") }?.split(separator: " ") ?? []
@@ -333,21 +336,21 @@ extension ServerFiles {
         // The first segment may have come by any timeline. The one in which the source has left that must be of a later one.
         var needed = [(place: start, leastTimeline: 0)]
         if let timeline = Int(words[5].prefix(8), radix: 16),
-            let fork = try? leader.history(within: ServerOperation.patience).end(of: timeline)
+            let fork = try? primary.history(within: ServerOperation.patience).end(of: timeline)
         {
             needed.append((fork, timeline + 1))
         }
         let size = try await control().segmentBytes
-        let own = try logNames().compactMap { LogArchive.Segment($0, segmentBytes: size) }
+        let own = try walFileNames().compactMap { WALArchive.Segment($0, segmentBytes: size) }
         needed.removeAll { need in
             own.contains { $0.number == need.place.bytes / size && $0.timeline >= need.leastTimeline }
         }
-        // An archive may have the log.
+        // An archive may have the WAL.
         guard !needed.isEmpty, await setting("restore_command") == "" else { return true }
-        return needed.allSatisfy { (try? leader.hasLog(from: $0.place, within: ServerOperation.patience)) != false }
+        return needed.allSatisfy { (try? primary.hasWAL(from: $0.place, within: ServerOperation.patience)) != false }
     }
 
-    /// The reason that the server last gave for the end of one of its processes, such as the one that receives the log.
+    /// The reason that the server last gave for the end of one of its processes, such as the one that receives the WAL.
     var complaint: String? {
         get async {
             guard let first = ServerProcesses(data: data).first else { return nil }

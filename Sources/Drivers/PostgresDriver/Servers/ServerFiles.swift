@@ -22,15 +22,15 @@ struct ServerFiles: Sendable {
     /// The data directory, with symbolic links resolved: its replacement must be on the same disk.
     let data: String
     let programs: OwnerPrograms
-    let tell: @Sendable (String) -> Void
+    let report: @Sendable (String) -> Void
 
     /// - Parameters:
     ///   - definition: the server.
     ///   - limit: how long each program may take that works on the files; `nil` for no limit.
-    ///   - tell: receives lines about the progress.
-    init(_ definition: ServerDefinition, within limit: Duration? = nil, tell: @escaping @Sendable (String) -> Void) {
+    ///   - report: receives progress lines.
+    init(_ definition: ServerDefinition, within limit: Duration? = nil, report: @escaping @Sendable (String) -> Void) {
         self.definition = definition
-        self.tell = tell
+        self.report = report
         data = Self.resolved(definition.data.path)
         programs = OwnerPrograms(user: definition.owner, limit: limit ?? CommandLimits.day)
     }
@@ -89,14 +89,14 @@ struct ServerFiles: Sendable {
         guard var control = ControlData(lines.withLock { $0 }) else {
             throw PortError(.rejected, "the output of pg_controldata for \(data) is incomplete or unknown")
         }
-        // A standby may have received log of a newer timeline since its last checkpoint.
-        if control.isStandby, let log = try receivedLog(control), log.timeline > control.timeline {
+        // A standby may have received WAL of a newer timeline since its last checkpoint.
+        if control.isStandby, let log = try receivedWAL(control), log.timeline > control.timeline {
             (control.timeline, control.start) = (log.timeline, max(control.start, log.start))
         }
         return control
     }
 
-    /// The version of PostgreSQL whose programs are used, such as 15; `nil` where that is unknown.
+    /// The version of PostgreSQL whose programs are used, such as 15; `nil` if that is unknown.
     var version: Int? {
         get async {
             // `pg_controldata (PostgreSQL) 15.14 (Debian 15.14-0+deb12u1)`
@@ -110,9 +110,9 @@ struct ServerFiles: Sendable {
     /// Stops the server, if it runs.
     func stop() async throws(PortError) {
         guard try await isRunning() else { return }
-        tell("stopping the server")
+        report("stopping the server")
         async let ending: Void = endOnceSaved()
-        do throws(PortError) { try await order(definition.stop.words, "stop", within: Self.patience) } catch {
+        do throws(PortError) { try await runCommand(definition.stop.words, "stop", within: Self.patience) } catch {
             // The command may give up while the server only waits for its archive.
             guard try await control().isClean, (try? await ending) != nil else { throw error }
         }
@@ -121,7 +121,7 @@ struct ServerFiles: Sendable {
         }
     }
 
-    /// A server that has saved everything still waits until its log is archived. Where the archive hangs, that never happens.
+    /// A server that has saved everything still waits until its WAL is archived. Where the archive hangs, that never happens.
     private func endOnceSaved() async throws {
         var (before, waiting, isSaved) = (Int.max, try unarchivedSegments, false)
         while !isSaved || waiting != before {
@@ -131,7 +131,7 @@ struct ServerFiles: Sendable {
             isSaved = try await control().isClean
         }
         guard !ServerProcesses(data: data).isEmpty else { return }
-        tell(
+        report(
             "the server has saved everything, and does not end: ending it; its archive lacks \(waiting) segments of its log"
         )
         try await ServerProcesses(data: data).end()
@@ -147,11 +147,11 @@ struct ServerFiles: Sendable {
     /// Makes the supervisor of the server leave it stopped, even if it has stopped already.
     func leaveStopped() async throws(PortError) {
         try await forgetStranger()
-        let (_, lastWords) = await Command(definition.stop.words).run(within: Self.patience, tell: { _ in })
+        let (_, lastLine) = await Command(definition.stop.words).run(within: Self.patience, tell: { _ in })
         guard try await !isRunning() else {
             throw PortError(
                 .rejected,
-                "stop: the server still runs after this command\(lastWords.isEmpty ? "" : ": \(lastWords)")"
+                "stop: the server still runs after this command\(lastLine.isEmpty ? "" : ": \(lastLine)")"
             )
         }
     }
@@ -159,11 +159,11 @@ struct ServerFiles: Sendable {
     func start(within limit: Duration = Self.patience) async throws(PortError) {
         guard try await !isRunning() else { return }
         try await forgetStranger()
-        tell("starting the server")
-        do throws(PortError) { try await order(definition.start.words, "start", within: limit) } catch {
+        report("starting the server")
+        do throws(PortError) { try await runCommand(definition.start.words, "start", within: limit) } catch {
             // It may take longer to recover than the start command waits.
             guard try await isRunning() else { throw error }
-            tell("\(error.message); the server runs nevertheless")
+            report("\(error.message); the server runs nevertheless")
         }
     }
 
@@ -184,20 +184,20 @@ struct ServerFiles: Sendable {
 
     /// Only a clear answer counts as stopped (PostgreSQL 15, `pg_ctl status`).
     func isRunning() async throws(PortError) -> Bool {
-        let (end, lastWords) = await programs.end(of: [program("pg_ctl"), "-D", data, "status"])
+        let (end, lastLine) = await programs.end(of: [program("pg_ctl"), "-D", data, "status"])
         switch end {
         case .exited(0): return !namesStranger
         // It does not run; there is no data.
         case .exited(3), .exited(4): return false
         case .exited, .signalled, .timedOut, .stopped, .notStarted, .leftBehind:
-            throw PortError(.rejected, "pg_ctl status: \(end.summary(with: lastWords))")
+            throw PortError(.rejected, "pg_ctl status: \(end.summary(with: lastLine))")
         }
     }
 
-    private func order(_ arguments: [String], _ name: String, within limit: Duration) async throws(PortError) {
-        let (end, lastWords) = await Command(arguments).run(within: limit, tell: { _ in })
+    private func runCommand(_ arguments: [String], _ name: String, within limit: Duration) async throws(PortError) {
+        let (end, lastLine) = await Command(arguments).run(within: limit, tell: { _ in })
         guard end != .exited(0) else { return }
-        throw PortError(.rejected, "\(name): \(end.summary(with: lastWords))")
+        throw PortError(.rejected, "\(name): \(end.summary(with: lastLine))")
     }
 
     // MARK: Places
@@ -236,7 +236,7 @@ struct ServerFiles: Sendable {
         return "\(aside)/\(name)-\(number)"
     }
 
-    /// A file that cannot be looked at does not count as missing.
+    /// A file that cannot be examined does not count as missing.
     func exists(_ path: String) throws(PortError) -> Bool {
         guard access(path, F_OK) != 0 else { return true }
         guard errno == ENOENT || errno == ENOTDIR else {
@@ -263,7 +263,7 @@ final class RootDirectory {
     private let path: String
     private let descriptor: Int32
 
-    /// `nil` where others may change the directory too, or this process does not run as root.
+    /// `nil` if others may change the directory too, or this process does not run as root.
     ///
     /// - Parameter place: the path of an entry, without symbolic links.
     init?(above place: String) {

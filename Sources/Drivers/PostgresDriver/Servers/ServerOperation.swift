@@ -5,7 +5,7 @@ import Host
 import Ports
 import PostgreSQL
 
-/// An order to a server of this host, with everything that is needed to carry it out.
+/// An operation on a server of this host, with everything that is needed to run it.
 package struct ServerOperation: Sendable {
     /// The connection string of the server.
     let place: String
@@ -23,7 +23,7 @@ package struct ServerOperation: Sendable {
     /// - Parameters:
     ///   - database: the database whose server it is.
     ///   - name: the name of the database in agent.yaml.
-    ///   - origin: on whose behalf; `nil` where a person runs it by hand.
+    ///   - origin: on whose behalf; `nil` if an operator runs it manually.
     ///   - directories: where the agent keeps its state.
     ///   - environment: the variables of the agent.
     ///   - print: prints a line.
@@ -51,17 +51,17 @@ package struct ServerOperation: Sendable {
     }
 
     var isByHand: Bool { origin == nil }
-    /// When it was given, and by whom, for people.
+    /// When it was requested, and by whom, for display.
     var reason: String { "\(SystemTime().wall) \(origin.map { "by \($0.execution)" } ?? cause)" }
 
-    /// The same as an order of the agent itself.
+    /// The same operation, requested by the agent itself.
     func because(_ cause: String) -> ServerOperation {
-        var order = self
-        order.cause = cause
-        return order
+        var operation = self
+        operation.cause = cause
+        return operation
     }
 
-    func files(within limit: Duration? = nil) -> ServerFiles { ServerFiles(definition, within: limit, tell: print) }
+    func files(within limit: Duration? = nil) -> ServerFiles { ServerFiles(definition, within: limit, report: print) }
 
     /// The servers that this one follows, or that follow it.
     ///
@@ -78,7 +78,7 @@ package struct ServerOperation: Sendable {
         }
     }
 
-    /// The one that takes writes now.
+    /// The one that accepts writes now.
     func newestSource() throws(PostgresFailure) -> ReplicationSource {
         let others: ConnectionString
         do throws(PortError) { others = try self.others() } catch { throw PostgresFailure(.unusable, error.message) }
@@ -93,64 +93,64 @@ package struct ServerOperation: Sendable {
             ?? false
     }
 
-    /// An order that waited for long may be out of date: nothing is done under an epoch that has ended (rule S3).
+    /// A request that waited a long time may be stale: nothing is done under an epoch that has ended (rule S3).
     func requireCurrentEpoch() throws(PortError) { try origin?.requireCurrentEpoch(in: directories) }
 
-    /// Refuses a server whose data are not in the directory that agent.yaml names, which would otherwise show only
-    /// after it was stopped. A server that does not answer soon, or may not tell, passes.
+    /// Refuses a server whose data is not in the directory that agent.yaml names, which would otherwise show only after
+    /// it was stopped. A server that does not respond quickly, or does not permit the query, passes.
     ///
     /// - Throws: ``PortError/Code/rejected`` where they are elsewhere.
     package func requireOwnData() throws(PortError) {
         if let mistake = definition.mistakenData(of: place, named: name) { throw PortError(.rejected, mistake) }
     }
 
-    // MARK: Looking
+    // MARK: Probing
 
-    func look() throws(PostgresFailure) -> ReplicationState {
+    func probe() throws(PostgresFailure) -> ReplicationState {
         try ReplicationState(of: place, within: Self.patience)
     }
 
-    /// Whether that server's log arrives here. Where the log does not reach back far enough, the connection ends as
+    /// Whether that server's WAL arrives here. Where the WAL does not reach back far enough, the connection ends as
     /// soon as it has begun.
-    func isFollowing(_ leader: ReplicationSource) async -> Bool {
-        guard let standby = standby(of: leader) else { return false }
+    func isFollowing(_ primary: ReplicationSource) async -> Bool {
+        guard let standby = standby(of: primary) else { return false }
         await Pace().pause()
-        // This holds however far away the source is: a look at it takes longer than its refusal.
-        guard let source = try? ReplicationSource(at: leader.place, within: Self.patience),
+        // This holds however far away the source is: probing it takes longer than its refusal.
+        guard let source = try? ReplicationSource(at: primary.place, within: Self.patience),
             !source.lacks(writesOf: standby)
         else { return false }
-        return self.standby(of: leader)?.receiver?.process == standby.receiver?.process
+        return self.standby(of: primary)?.receiver?.process == standby.receiver?.process
     }
 
-    /// This server, if that one's log arrives here at the moment.
-    private func standby(of leader: ReplicationSource) -> ReplicationState.Standby? {
-        guard case .standby(let standby)? = try? look(), standby.system == leader.system,
-            let receiver = standby.receiver, receiver.status == "streaming", receiver.source == leader.address,
+    /// This server, if that one's WAL arrives here at the moment.
+    private func standby(of primary: ReplicationSource) -> ReplicationState.Standby? {
+        guard case .standby(let standby)? = try? probe(), standby.system == primary.system,
+            let receiver = standby.receiver, receiver.status == "streaming", receiver.source == primary.address,
             // The source may have been replaced in turn.
-            let timeline = receiver.timeline, timeline >= leader.timeline
+            let timeline = receiver.timeline, timeline >= primary.timeline
         else { return nil }
         return standby
     }
 
-    /// Waits for the server that takes writes, which may be about to be promoted.
+    /// Waits for the server that accepts writes, which may be about to be promoted.
     ///
     /// - Parameter isSettled: whether its files must show its timeline too.
     /// - Returns: that server.
     /// - Throws: ``PortError/Code/rejected`` where waiting does not help.
-    func leader(isSettled: Bool = false) async throws(PortError) -> ReplicationSource {
+    func primary(isSettled: Bool = false) async throws(PortError) -> ReplicationSource {
         var pace = Pace()
         while true {
-            var news =
+            var status =
                 "waiting for the source's first checkpoint since its promotion; with the role pg_checkpoint the agent could request one"
             do throws(PostgresFailure) {
-                let leader = try newestSource()
-                guard isSettled else { return leader }
-                if try leader.settle(within: Self.longestCheckpoint) { return leader }
+                let primary = try newestSource()
+                guard isSettled else { return primary }
+                if try primary.settle(within: Self.longestCheckpoint) { return primary }
             } catch {
                 guard error.mayPass else { throw PortError(.rejected, "the source: \(error.message)") }
-                news = "waiting for the source: \(error.message)\((try? others())?.noteOnAddress ?? "")"
+                status = "waiting for the source: \(error.message)\((try? others())?.noteOnAddress ?? "")"
             }
-            if pace.isDue { print(news) }
+            if pace.isDue { print(status) }
             await pace.pause()
         }
     }
@@ -158,12 +158,12 @@ package struct ServerOperation: Sendable {
     /// Waits until this server follows that one.
     ///
     /// - Parameters:
-    ///   - leader: the server to follow.
+    ///   - primary: the server to follow.
     ///   - confirm: throws where that will never happen.
-    /// - Returns: whether it follows; false where the source no longer has the log that this server needs.
+    /// - Returns: whether it follows; false where the source no longer has the WAL that this server needs.
     /// - Throws: what `confirm` throws.
     func waitUntilFollowing(
-        _ leader: ReplicationSource,
+        _ primary: ReplicationSource,
         confirm: () async throws(PortError) -> Void = {}
     ) async throws(PortError) -> Bool {
         let files = files()
@@ -173,20 +173,20 @@ package struct ServerOperation: Sendable {
         var pace = Pace()
         var halt: (place: LogPosition, since: Instant)?
         var (absence, lastConnection) = (Instant?.none, SystemTime().instant)
-        while await !isFollowing(leader) {
+        while await !isFollowing(primary) {
             try await confirm()
             let (now, place) = (SystemTime().instant, place(of: files, segmentBytes))
             if place != halt?.place { halt = place.map { ($0, now) } }
             if let halt, now - halt.since >= Self.longestHalt {
-                guard (try? leader.hasLog(from: halt.place, within: Self.patience)) != false else { return false }
-                try requireNothingLost(by: leader)
+                guard (try? primary.hasWAL(from: halt.place, within: Self.patience)) != false else { return false }
+                try requireNothingLost(by: primary)
             }
             if pace.isDue {
                 // One that cannot be asked may well have its connection.
-                let isCut = if case .standby(let standby)? = try? look() { !standby.isReceiving } else { false }
+                let isCut = if case .standby(let standby)? = try? probe() { !standby.isReceiving } else { false }
                 if !isCut { lastConnection = now }
                 let isWaiting = now - lastConnection > Self.longestGhost
-                try await files.provideSlot(at: leader.place, isWaiting: isWaiting)
+                try await files.provideSlot(at: primary.place, isWaiting: isWaiting)
                 let complaint = await files.complaint.map { "; its log says: \($0)" } ?? ""
                 print("waiting for this server to follow the source: \(progress)\(complaint)")
                 absence = (try? await files.isRunning()) == false ? absence ?? now : nil
@@ -204,11 +204,11 @@ package struct ServerOperation: Sendable {
     /// - Returns: the source, with the connection string for the server.
     /// - Throws: why it cannot log in.
     func admitted(to source: ReplicationSource) async throws(PortError) -> ReplicationSource {
-        var (leader, since) = (source, Instant?.none)
-        while let refusal = await files().refusal(by: leader.place) {
-            if leader.place == source.place {
-                leader.place = try await files().handOn(source)
-                if leader.place != source.place { continue }
+        var (primary, since) = (source, Instant?.none)
+        while let refusal = await files().refusal(by: primary.place) {
+            if primary.place == source.place {
+                primary.place = try await files().handOn(source)
+                if primary.place != source.place { continue }
             }
             // A source that does not answer is waited for.
             if (try? newestSource()) != nil { since = since ?? SystemTime().instant }
@@ -221,28 +221,28 @@ package struct ServerOperation: Sendable {
             }
             await Pace().pause()
         }
-        return leader
+        return primary
     }
 
-    /// Says why an order counts as not carried out.
-    func tellNotDone() {
-        do throws(PostgresFailure) { print("not done: \(try look().role)") } catch {
+    /// Prints why the operation counts as not done.
+    func reportNotDone() {
+        do throws(PostgresFailure) { print("not done: \(try probe().role)") } catch {
             print("not done: \(error.message)")
         }
     }
 
-    func tellFollowing(_ leader: ReplicationSource) {
-        print("::output timeline=\(leader.timeline)")
-        print("follows the source on timeline \(leader.timeline)")
+    func reportFollowing(_ primary: ReplicationSource) {
+        print("::output timeline=\(primary.timeline)")
+        print("follows the source on timeline \(primary.timeline)")
     }
 
-    /// How far it has received the log, if it lacks more. A server that takes no connections yet shows which segment it
+    /// How far it has received the WAL, if it lacks more. A server that takes no connections yet shows which segment it
     /// waits for.
     private func place(of files: ServerFiles, _ segmentBytes: UInt64?) -> LogPosition? {
-        guard let state = try? look() else {
+        guard let state = try? probe() else {
             return segmentBytes.flatMap { bytes in
                 ServerProcesses(data: files.data).awaitedSegment
-                    .flatMap { LogArchive.Segment($0, segmentBytes: bytes) }
+                    .flatMap { WALArchive.Segment($0, segmentBytes: bytes) }
                     .map { LogPosition(bytes: $0.number * bytes) }
             }
         }
@@ -250,9 +250,9 @@ package struct ServerOperation: Sendable {
         return standby.received
     }
 
-    private func requireNothingLost(by leader: ReplicationSource) throws(PortError) {
-        guard case .standby(let standby)? = try? look(),
-            let source = try? ReplicationSource(at: leader.place, within: Self.patience),
+    private func requireNothingLost(by primary: ReplicationSource) throws(PortError) {
+        guard case .standby(let standby)? = try? probe(),
+            let source = try? ReplicationSource(at: primary.place, within: Self.patience),
             source.lacks(writesOf: standby)
         else { return }
         let remedy = "to go on without them: holdfast-agent database rejoin \(name)"
@@ -261,7 +261,7 @@ package struct ServerOperation: Sendable {
 
     private var progress: String {
         do throws(PostgresFailure) {
-            switch try look() {
+            switch try probe() {
             case .primary: return "it takes writes; was another one started?"
             case .fenced(let fenced): return "it is fenced (\(fenced.reason)); was another one started?"
             case .standby(let standby):
@@ -275,9 +275,9 @@ package struct ServerOperation: Sendable {
         }
     }
 
-    /// How long one look may take.
+    /// How long one probe may take.
     static let patience = Duration.seconds(10)
-    /// A standby tries every 5 s (`wal_retrieve_retry_interval`), and may have an archive to get its log from.
+    /// A standby tries every 5 s (`wal_retrieve_retry_interval`), and may have an archive to get its WAL from.
     private static let longestHalt = Duration.seconds(10)
     /// The supervisor of the server may be about to start it again.
     private static let longestAbsence = Duration.seconds(30)

@@ -15,14 +15,14 @@ struct ServerProcesses: Sendable {
     /// The process that has started the others.
     var first: pid_t? { living.heads.first { !$0.servesSession }?.pid }
 
-    /// The segment of the log that the server waits for while it accepts no connections yet; `nil` where it is busy
-    /// with one.
+    /// The segment of the WAL that the server waits for while it accepts no connections yet; `nil` if it is busy with
+    /// one.
     var awaitedSegment: String? {
         // Such as `postgres: 15/main: startup recovering 000000010000000000000002`.
         living.lazy.filter { $0.state == "S" }.compactMap { process -> String? in
             let words = TextFile.read("/proc/\(process.pid)/cmdline")?.split { " \0".contains($0) } ?? []
             return words.contains("startup") ? words.last.map(String.init) : nil
-        }.first(where: LogArchive.isSegment)
+        }.first(where: WALArchive.isSegment)
     }
 
     /// Ends all present processes, and those that they start meanwhile. A server that is started afterwards is left
@@ -77,7 +77,7 @@ struct ServerProcesses: Sendable {
         return nil
     }
 
-    /// The living ones, including processes whose server has died: they would go on with their work.
+    /// The live ones, including processes whose server has died: they would continue their work.
     private func left(of doomed: [ProcessEntry]) -> [ProcessEntry] {
         let all = living
         return all.filter { process in
@@ -91,7 +91,7 @@ struct ServerProcesses: Sendable {
         let directory = DirectoryIdentity(data)
         return ProcessEntry.all().filter { process in
             let place = "/proc/\(process.pid)/cwd"
-            // A disk that has failed tells no identity.
+            // A failed disk yields no identity.
             return process.isAlive && (directory.map { $0 == DirectoryIdentity(place) } ?? (link(place) == data))
                 && link("/proc/\(process.pid)/exe")?.split(separator: "/").last?.hasPrefix("postgres") == true
         }
@@ -101,7 +101,7 @@ struct ServerProcesses: Sendable {
 
     /// How long a server may take to stop by itself.
     private static let longestFarewell = Duration.seconds(3)
-    /// How long it may take when it saves nothing but its log.
+    /// How long it may take when it saves nothing but its WAL.
     private static let longestFlight = Duration.seconds(1)
     private static let longestDeath = Duration.seconds(2)
     private static let pollMicroseconds: UInt32 = 10_000

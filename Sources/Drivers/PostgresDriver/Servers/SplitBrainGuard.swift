@@ -26,7 +26,7 @@ package actor SplitBrainGuard {
         var flushed: LogPosition?
     }
 
-    private let order: ServerOperation
+    private let operation: ServerOperation
     private let files: ServerFiles
     private let standing: @Sendable () -> Standing
     private let clock = SystemTime()
@@ -35,12 +35,12 @@ package actor SplitBrainGuard {
     package private(set) var breach: FenceBreach?
 
     /// - Parameters:
-    ///   - order: the server.
+    ///   - operation: the server.
     ///   - standing: how its guardian stands at the moment.
-    package init(_ order: ServerOperation, standing: @escaping @Sendable () -> Standing) {
-        self.order = order.because("after a split brain")
+    package init(_ operation: ServerOperation, standing: @escaping @Sendable () -> Standing) {
+        self.operation = operation.because("after a split brain")
         self.standing = standing
-        files = order.files(within: Self.longestProgram)
+        files = operation.files(within: Self.longestProgram)
     }
 
     /// - Parameter sample: asks the server; it is called after the guardian's standing was read.
@@ -48,7 +48,7 @@ package actor SplitBrainGuard {
     package func review(_ sample: () async -> ServerActivity?) async -> ServerActivity? {
         let before = standing()
         guard let activity = await sample() else { return nil }
-        do throws(PortError) { try await review(activity, before) } catch { order.print(error.message) }
+        do throws(PortError) { try await review(activity, before) } catch { operation.print(error.message) }
         return activity
     }
 
@@ -99,11 +99,11 @@ package actor SplitBrainGuard {
     }
 
     private func fence(because found: String, at time: Timestamp) async {
-        // A full disk may have no room for the lock. But if a rejoin has it, the next review looks again.
+        // A full disk may have no space for the lock. But if a rejoin holds it, the next review checks again.
         let lock = try? await files.lock()
         guard lock != nil || (try? files.exists("\(files.aside)/lock")) != true else { return }
         do throws(PortError) {
-            try await DatabaseFence(order, stops: false).run()
+            try await DatabaseFence(operation, stops: false).run()
             note("\(found); the agent has fenced the server", at: time)
         } catch {
             note("\(found), and the agent could not fence the server: stop it now (\(error.message))", at: time)
@@ -112,7 +112,7 @@ package actor SplitBrainGuard {
     }
 
     private func note(_ summary: String, at time: Timestamp) {
-        breach = FenceBreach(database: order.name, at: time, summary: summary)
+        breach = FenceBreach(database: operation.name, at: time, summary: summary)
     }
 
     private static let earlier = "transactions were committed while its fence was closed"
@@ -128,7 +128,7 @@ package actor SplitBrainGuard {
 /// the catalogs look like users' tables, so a commit that has changed a catalog never counts.
 struct ClientCommits: Hashable {
     private(set) var count = 0
-    /// Of the last record that was read; reading goes on there.
+    /// Of the last record that was read; reading resumes there.
     private(set) var position: LogPosition
     private var isRead = false
     private let earlier: Set<UInt32>
@@ -148,16 +148,16 @@ struct ClientCommits: Hashable {
 
     /// Reads a line of the program's output.
     mutating func take(_ line: String) {
-        guard let record = LogRecord(line), let place = record.position, place > position || !isRead else { return }
+        guard let record = WALRecord(line), let place = record.position, place > position || !isRead else { return }
         (position, isRead) = (place, true)
         guard record.manager == "Transaction" else {
             if record.changesUsersRows { writers.insert(record.transaction) }
             return
         }
-        let isCommit = record.deed.hasPrefix("COMMIT ") || record.deed.hasPrefix("PREPARE ")
-        guard isCommit || record.deed.hasPrefix("ABORT ") else { return }
+        let isCommit = record.details.hasPrefix("COMMIT ") || record.details.hasPrefix("PREPARE ")
+        guard isCommit || record.details.hasPrefix("ABORT ") else { return }
         let family = [record.transaction] + record.subtransactions
-        if isCommit, !record.deed.contains("inval msgs:"), !earlier.contains(record.transaction),
+        if isCommit, !record.details.contains("inval msgs:"), !earlier.contains(record.transaction),
             !writers.isDisjoint(with: family)
         {
             count += 1
@@ -166,11 +166,11 @@ struct ClientCommits: Hashable {
     }
 }
 
-extension LogRecord {
+extension WALRecord {
     fileprivate var changesUsersRows: Bool {
-        guard ["INSERT", "MULTI_INSERT", "UPDATE", "HOT_UPDATE", "DELETE"].contains(where: deed.hasPrefix) else {
+        guard ["INSERT", "MULTI_INSERT", "UPDATE", "HOT_UPDATE", "DELETE"].contains(where: details.hasPrefix) else {
             return false
         }
-        return LogRecord.relation(in: deed).last.map { $0 >= Self.firstFileOfUsers } ?? false
+        return WALRecord.relation(in: details).last.map { $0 >= Self.firstFileOfUsers } ?? false
     }
 }

@@ -6,18 +6,18 @@ import Host
 import Ports
 import Synchronization
 
-/// Backups in a bucket. It remembers the archived log, and the backups that no longer change.
+/// Backups in a bucket. It remembers the archived WAL, and the backups that no longer change.
 final class BucketBackups: BackupStore {
     private struct Memory {
         var known: [String: (backup: Backup, seen: Timestamp)] = [:]
-        var log = BucketLog()
+        var log = BucketWAL()
     }
 
     let definition: BackupDefinition
     private let bucket: String
     /// The prefix below which every entry is one backup.
     let prefix: String
-    /// The prefix of the archived log; `nil` where there is none.
+    /// The prefix of the archived WAL; `nil` if there is none.
     let log: String?
     let client: S3Client
     let clock = SystemTime()
@@ -32,48 +32,48 @@ final class BucketBackups: BackupStore {
 
     func path(of backup: Backup) -> String? { nil }
 
-    func look(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
-        // What was read before the time was up helps the next look.
+    func scan(at now: Timestamp, within limit: Duration) async -> Result<BackupInventory, BackupFault> {
+        // What was read before the timeout speeds up the next scan.
         var memory = memory.withLock { $0 }
         defer { self.memory.withLock { $0 = memory } }
         do throws(AWSFailure) {
-            return .success(try await sight(at: now, &memory, until: clock.instant + limit))
+            return .success(try await inventory(at: now, &memory, until: clock.instant + limit))
         } catch {
             return .failure(BackupFault(message: "\(description): \(error.message)", isOurs: error.isOurs))
         }
     }
 
-    private func sight(
+    private func inventory(
         at now: Timestamp,
         _ memory: inout Memory,
         until deadline: Instant
     ) async throws(AWSFailure) -> BackupInventory {
-        var sight = BackupInventory(whole: [], unfinished: [])
+        var inventory = BackupInventory(whole: [], unfinished: [])
         let entries = try await entries(until: deadline)
         memory.known = memory.known.filter { entries.folders.contains($0.key) }
-        // Their objects may have been removed since, or moved to Glacier, so each look checks another one again.
+        // Their objects may have been removed since, or moved to Glacier, so each scan checks another one again.
         if let next = memory.known.min(by: { $0.value.seen < $1.value.seen })?.key { memory.known[next] = nil }
-        sight.whole = entries.files
+        inventory.whole = entries.files
         for name in entries.folders {
             if let known = memory.known[name] {
-                sight.whole.append(known.backup)
+                inventory.whole.append(known.backup)
                 continue
             }
             let folder = try await BucketFolder("\(prefix)\(name)/", in: client, until: deadline)
             guard let backup = try await folder.backup(name, at: now, client, until: deadline) else {
                 let hint = folder.isOutOfOrder ? ", whose \(BackupManifest.name) was not uploaded last," : ""
-                sight.unfinished.append(name + hint)
+                inventory.unfinished.append(name + hint)
                 continue
             }
-            sight.whole.append(backup)
+            inventory.whole.append(backup)
             if now - backup.end >= Backup.unchanging { memory.known[name] = (backup, now) }
         }
-        sight.whole.sort()
-        sight.leaveOutBrokenChains()
-        guard let log else { return sight }
-        try await memory.log.refresh(for: sight.whole.compactMap(\.log), below: log, client, until: deadline)
-        sight.log = BackupInventory.Log(memory.log.archive, after: sight.whole) { memory.log.time(of: $1) }
-        return sight
+        inventory.whole.sort()
+        inventory.leaveOutBrokenChains()
+        guard let log else { return inventory }
+        try await memory.log.refresh(for: inventory.whole.compactMap(\.log), below: log, client, until: deadline)
+        inventory.log = BackupInventory.Log(memory.log.archive, after: inventory.whole) { memory.log.time(of: $1) }
+        return inventory
     }
 
     /// The top-level objects that match. An object appears all at once, so each is complete.
@@ -102,7 +102,7 @@ final class BucketBackups: BackupStore {
 
     func fetch(
         _ backup: Backup,
-        _ archive: LogArchive?,
+        _ archive: WALArchive?,
         into scratch: String,
         for user: String,
         print: @escaping @Sendable (String) -> Void
@@ -127,10 +127,10 @@ final class BucketBackups: BackupStore {
         return readable
     }
 
-    /// The log that a restore from the backup needs: everything from its first to its last segment.
+    /// The WAL that a restore from the backup needs: everything from its first to its last segment.
     private func segments(
         for backup: Backup,
-        _ archive: LogArchive?,
+        _ archive: WALArchive?,
         below prefix: String,
         until deadline: Instant
     ) async throws(AWSFailure) -> [S3Page.Object] {
@@ -143,7 +143,7 @@ final class BucketBackups: BackupStore {
         try await client.list(prefix, after: prefix + first.dropLast(), until: deadline) { page throws(AWSFailure) in
             objects += page.objects.filter { object in
                 let name = String(object.key.dropFirst(prefix.count))
-                let isNeeded = LogArchive.isSegment(name) || LogArchive.timeline(ofHistory: name) != nil
+                let isNeeded = WALArchive.isSegment(name) || WALArchive.timeline(ofHistory: name) != nil
                 return isNeeded && name >= first && name <= last
             }
             return (page.objects.last?.key ?? "") < prefix + last
@@ -207,7 +207,7 @@ struct BucketFolder {
         return backup
     }
 
-    /// Where the predecessor of this incremental backup began; `nil` where its label is compressed.
+    /// Where the predecessor of this incremental backup began; `nil` if its label is compressed.
     private func predecessor(_ client: S3Client, until deadline: Instant) async throws(AWSFailure) -> Backup.Log? {
         let labels = Backup.Log.labels.lazy.compactMap { name in objects.first { $0.key == prefix + name } }
         guard let label = labels.first(where: { $0.bytes > 0 }) else { return nil }

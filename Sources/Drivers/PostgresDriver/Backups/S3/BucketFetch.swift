@@ -89,7 +89,7 @@ struct FetchedFile {
     let bytes: Int64
     let path: String
 
-    /// `nil` where the key would lead out of the directory, or is that of a folder.
+    /// `nil` if the key would lead out of the directory, or is that of a folder.
     init?(_ object: S3Page.Object, below prefix: String, in directory: String) {
         guard let name = Self.name(of: object.key, below: prefix) else { return nil }
         (key, bytes, path) = (object.key, object.bytes, "\(directory)/\(name)")

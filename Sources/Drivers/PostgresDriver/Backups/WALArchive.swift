@@ -1,11 +1,11 @@
 import Domain
 import PostgreSQL
 
-/// The archived log of a server, by the names of its segments (PostgreSQL 15, 70.2.4 and 26.3).
-struct LogArchive: Hashable, Sendable {
+/// The archived WAL of a server, by the names of its segments (PostgreSQL 15, 70.2.4 and 26.3).
+struct WALArchive: Hashable, Sendable {
     struct Segment: Hashable, Comparable, Sendable {
         var timeline: Int
-        /// Counted from the beginning of the log, on any timeline.
+        /// Counted from the beginning of the WAL, on any timeline.
         var number: UInt64
 
         var next: Segment { Segment(timeline: timeline, number: number + 1) }
@@ -16,7 +16,7 @@ struct LogArchive: Hashable, Sendable {
         }
     }
 
-    /// How far a restore can go from a position in the log.
+    /// How far a restore can go from a position in the WAL.
     struct Run: Hashable, Sendable {
         /// The last segment that it can use; `nil` if even the first is missing.
         var last: Segment?
@@ -47,7 +47,7 @@ struct LogArchive: Hashable, Sendable {
         )
     }
 
-    /// From there on it uses the log of one timeline after the other, up to the newest that descends from this one. The
+    /// From there on it uses the WAL of one timeline after the other, up to the newest that descends from this one. The
     /// server does the same when it recovers as far as it can (26.3.5, `recovery_target_timeline = 'latest'`).
     func run(from log: Backup.Log) -> Run {
         let path = path(from: log.timeline)
@@ -105,7 +105,7 @@ struct LogArchive: Hashable, Sendable {
     }
 }
 
-extension LogArchive.Segment {
+extension WALArchive.Segment {
     /// The one in which a restore begins.
     init(at log: Backup.Log, segmentBytes: UInt64) {
         self.init(timeline: log.timeline, number: log.start.bytes / segmentBytes)
@@ -117,7 +117,7 @@ extension LogArchive.Segment {
 
     /// `nil` for the name of another file.
     init?(_ name: String, segmentBytes: UInt64) {
-        guard LogArchive.isSegment(name) else { return nil }
+        guard WALArchive.isSegment(name) else { return nil }
         let perLog = (UInt64(1) << 32) / segmentBytes
         let parts = [0, 8, 16].compactMap { UInt64(name.dropFirst($0).prefix(8), radix: 16) }
         guard parts.count == 3, parts[2] < perLog else { return nil }

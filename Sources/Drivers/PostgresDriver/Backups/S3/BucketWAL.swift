@@ -2,11 +2,11 @@ import AWS
 import Domain
 import PostgreSQL
 
-/// The needed part of the archived log in a bucket. It may have 100,000 segments, so only parts that may have changed
+/// The needed part of the archived WAL in a bucket. It may have 100,000 segments, so only parts that may have changed
 /// are read again: its end, its gaps, and its beginning, where old segments are removed.
-struct BucketLog {
+struct BucketWAL {
     private struct Entry {
-        var segment: LogArchive.Segment
+        var segment: WALArchive.Segment
         var archived: Timestamp
     }
 
@@ -14,17 +14,17 @@ struct BucketLog {
     private var entries: [Entry] = []
     private var histories: [Int: TimelineHistory] = [:]
     private var segmentBytes: UInt64?
-    /// The log before it is unknown.
-    private var beginning: LogArchive.Segment?
+    /// The WAL before it is unknown.
+    private var beginning: WALArchive.Segment?
 
     /// `nil` while there is none.
-    var archive: LogArchive? {
+    var archive: WALArchive? {
         guard let segmentBytes, !entries.isEmpty else { return nil }
-        return LogArchive(Set(entries.map(\.segment)), histories, segmentBytes: segmentBytes)
+        return WALArchive(Set(entries.map(\.segment)), histories, segmentBytes: segmentBytes)
     }
 
     /// When a segment was archived.
-    func time(of segment: LogArchive.Segment) -> Timestamp? {
+    func time(of segment: WALArchive.Segment) -> Timestamp? {
         let index = index(of: segment)
         return index < entries.count && entries[index].segment == segment ? entries[index].archived : nil
     }
@@ -32,7 +32,7 @@ struct BucketLog {
     /// Reads what may have changed.
     ///
     /// - Parameters:
-    ///   - logs: the log that the backups need; anything older is skipped.
+    ///   - logs: the WAL that the backups need; anything older is skipped.
     ///   - prefix: the common beginning of the segments' keys.
     ///   - client: asks the bucket.
     ///   - deadline: when to give up.
@@ -45,12 +45,12 @@ struct BucketLog {
     ) async throws(AWSFailure) {
         if segmentBytes == nil { segmentBytes = try await Self.segmentBytes(below: prefix, client, until: deadline) }
         guard let segmentBytes else { return }
-        guard let first = logs.map({ LogArchive.Segment(at: $0, segmentBytes: segmentBytes) }).min() else { return }
+        guard let first = logs.map({ WALArchive.Segment(at: $0, segmentBytes: segmentBytes) }).min() else { return }
         // An older backup than all before has appeared.
         if let beginning, first < beginning { entries = [] }
         beginning = first
         entries.removeSubrange(..<index(of: first))
-        let reader = BucketLogReader(prefix: prefix, segmentBytes: segmentBytes, client: client, deadline: deadline)
+        let reader = BucketWALReader(prefix: prefix, segmentBytes: segmentBytes, client: client, deadline: deadline)
         guard let last = entries.last?.segment else { return try await read(from: first, reader, isToEnd: true) }
         try await read(from: first, reader, isToEnd: false)
         for hole in holes.suffix(Self.mostHoles) { try await read(from: hole, reader, isToEnd: false) }
@@ -59,8 +59,8 @@ struct BucketLog {
 
     /// Reads one page from there on, or all of them, and replaces what was known.
     private mutating func read(
-        from start: LogArchive.Segment,
-        _ reader: BucketLogReader,
+        from start: WALArchive.Segment,
+        _ reader: BucketWALReader,
         isToEnd: Bool
     ) async throws(AWSFailure) {
         var start = start
@@ -82,14 +82,14 @@ struct BucketLog {
     }
 
     /// The missing segments, the first of each gap.
-    private var holes: [LogArchive.Segment] {
+    private var holes: [WALArchive.Segment] {
         zip(entries, entries.dropFirst()).compactMap { before, after in
             after.segment.number == before.segment.number + 1 ? nil : before.segment.next
         }
     }
 
     /// The index of the first that is not before it.
-    private func index(of segment: LogArchive.Segment) -> Int {
+    private func index(of segment: WALArchive.Segment) -> Int {
         var (low, high) = (0, entries.count)
         while low < high {
             let middle = (low + high) / 2
@@ -98,7 +98,7 @@ struct BucketLog {
         return low
     }
 
-    /// The first segment tells.
+    /// The first segment decides.
     private static func segmentBytes(
         below prefix: String,
         _ client: S3Client,
@@ -107,8 +107,8 @@ struct BucketLog {
         var bytes: UInt64?
         try await client.list(prefix, until: deadline) { page throws(AWSFailure) in
             bytes = page.objects.first { object in
-                LogArchive.isSegment(String(object.key.dropFirst(prefix.count)))
-                    && LogArchive.segmentSizes.contains(object.bytes)
+                WALArchive.isSegment(String(object.key.dropFirst(prefix.count)))
+                    && WALArchive.segmentSizes.contains(object.bytes)
             }.map { UInt64($0.bytes) }
             return bytes == nil
         }
@@ -119,10 +119,10 @@ struct BucketLog {
     private static let mostSegments = 500_000
 }
 
-/// Reads the names of an archived log in a bucket.
-struct BucketLogReader {
+/// Reads the names of archived WAL files in a bucket.
+struct BucketWALReader {
     struct Page {
-        var segments: [(segment: LogArchive.Segment, archived: Timestamp)]
+        var segments: [(segment: WALArchive.Segment, archived: Timestamp)]
         var histories: [(timeline: Int, file: S3Page.Object)]
         /// No name comes after it.
         var isLast: Bool
@@ -135,21 +135,21 @@ struct BucketLogReader {
 
     /// Reads page by page from a segment on, until `take` has enough.
     func read(
-        from start: LogArchive.Segment,
+        from start: WALArchive.Segment,
         _ take: (Page) async throws(AWSFailure) -> Bool
     ) async throws(AWSFailure) {
-        // A list begins after a key. No log begins with segment 0.
-        let before = LogArchive.Segment(timeline: start.timeline, number: max(start.number, 1) - 1)
+        // A list begins after a key. No WAL begins with segment 0.
+        let before = WALArchive.Segment(timeline: start.timeline, number: max(start.number, 1) - 1)
         let key = prefix + before.name(segmentBytes: segmentBytes)
         try await client.list(prefix, after: key, until: deadline) { page throws(AWSFailure) in
             let files = page.objects.map { (name: String($0.key.dropFirst(prefix.count)), object: $0) }
             let segments = files.compactMap { file in
                 // A segment of another size was not archived completely.
                 file.object.bytes != Int64(segmentBytes) || file.object.isInGlacier
-                    ? nil : LogArchive.Segment(file.name, segmentBytes: segmentBytes).map { ($0, file.object.modified) }
+                    ? nil : WALArchive.Segment(file.name, segmentBytes: segmentBytes).map { ($0, file.object.modified) }
             }
             let histories = files.compactMap { name, object in
-                LogArchive.timeline(ofHistory: name).map { (timeline: $0, file: object) }
+                WALArchive.timeline(ofHistory: name).map { (timeline: $0, file: object) }
             }
             return try await take(Page(segments: segments, histories: histories, isLast: page.next == nil))
         }

@@ -3,9 +3,8 @@ import Testing
 
 @testable import PostgresDriver
 
-
 /// How far a restore can go in an archived log, by the names of its files.
-struct LogArchiveTests {
+struct WALArchiveTests {
     private static let size: UInt64 = 16 << 20
 
     /// The names of segments are written without the zeros at the beginning of each part: `1.0.FF`.
@@ -13,15 +12,15 @@ struct LogArchiveTests {
         _ names: [String],
         _ histories: [Int: String] = [:],
         segmentBytes: UInt64 = size
-    ) -> LogArchive {
+    ) -> WALArchive {
         let segments = names.map { name in
             name.split(separator: ".").map { String(repeating: "0", count: 8 - $0.count) + $0 }.joined()
         }
         let files = histories.keys.map { "0000000\($0).history" }
-        return LogArchive(segments + files, segmentBytes: segmentBytes) { histories[$0] }
+        return WALArchive(segments + files, segmentBytes: segmentBytes) { histories[$0] }
     }
 
-    private func run(_ archive: LogArchive, _ timeline: Int, _ start: String) throws -> [String?] {
+    private func run(_ archive: WALArchive, _ timeline: Int, _ start: String) throws -> [String?] {
         let run = archive.run(from: Backup.Log(timeline: timeline, start: try #require(LogPosition(start))))
         return [run.last.map(archive.name), run.missing.map(archive.name)]
     }
@@ -69,7 +68,7 @@ struct LogArchiveTests {
             "000000010000000000000003", "000000010000000000000004.partial", "000000010000000000000004.00000028.backup",
             "00000001000000000000000g", "000000010000000000000104",
         ]
-        let archive = LogArchive(names, segmentBytes: Self.size) { _ in nil }
+        let archive = WALArchive(names, segmentBytes: Self.size) { _ in nil }
         #expect(try run(archive, 1, "0/3000028") == ["000000010000000000000003", nil])
     }
 }

@@ -6,10 +6,10 @@ import Ports
 import PostgreSQL
 import Synchronization
 
-// The server's write-ahead log, readable whether the server runs or not.
+// The server's WAL, readable whether the server runs or not.
 extension ServerFiles {
-    /// The end of the log; `nil` where that is unknown.
-    func logEnd(_ control: ControlData) async -> LogPosition? {
+    /// The end of the WAL; `nil` if that is unknown.
+    func walEnd(_ control: ControlData) async -> LogPosition? {
         let end = Mutex<LogPosition?>(nil)
         let found = try? await dump(control.timeline, from: control.start, control, ["--stats"]) { line in
             // `WAL statistics between 0/1500718 and 0/15B3280:`
@@ -19,21 +19,21 @@ extension ServerFiles {
         return end.withLock { $0 } ?? (found == .nothing ? control.start : nil)
     }
 
-    /// The newest timeline of which a standby has received log, and where it begins.
-    func receivedLog(_ control: ControlData) throws(PortError) -> Backup.Log? {
-        let segments = try logNames().compactMap { LogArchive.Segment($0, segmentBytes: control.segmentBytes) }
+    /// The newest timeline of which a standby has received WAL, and where it begins.
+    func receivedWAL(_ control: ControlData) throws(PortError) -> Backup.Log? {
+        let segments = try walFileNames().compactMap { WALArchive.Segment($0, segmentBytes: control.segmentBytes) }
         guard let timeline = segments.map(\.timeline).max(), let start = history(of: timeline)?.last else { return nil }
         return Backup.Log(timeline: timeline, start: start)
     }
 
-    func logNames() throws(PortError) -> [String] {
+    func walFileNames() throws(PortError) -> [String] {
         do { return try FileManager.default.contentsOfDirectory(atPath: "\(data)/pg_wal") } catch {
             throw PortError(.rejected, "\(data)/pg_wal cannot be read: \(error.systemReason)")
         }
     }
 
     func history(of timeline: Int) -> TimelineHistory? {
-        TextFile.read("\(data)/pg_wal/\(LogArchive.history(of: timeline))").map { TimelineHistory($0) }
+        TextFile.read("\(data)/pg_wal/\(WALArchive.history(of: timeline))").map { TimelineHistory($0) }
     }
 
     /// Whether a complete record follows that position of the timeline: a source that dies may leave half a record to
@@ -42,11 +42,11 @@ extension ServerFiles {
         try await dump(timeline, from: place, control, ["--limit=1"]) != .nothing
     }
 
-    /// What the log contains from a position on.
+    /// What the WAL contains from a position on.
     private enum Found {
         case records
         case nothing
-        /// The log from then is no longer kept.
+        /// The WAL from then is no longer kept.
         case gone
     }
 
@@ -55,29 +55,29 @@ extension ServerFiles {
         from start: LogPosition,
         _ control: ControlData,
         _ arguments: [String],
-        tell: @escaping @Sendable (String) -> Void = { _ in }
+        report: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws(PortError) -> Found {
-        let log = LogArchive(try logNames(), segmentBytes: control.segmentBytes) { _ in nil }
+        let log = WALArchive(try walFileNames(), segmentBytes: control.segmentBytes) { _ in nil }
         let run = log.run(from: Backup.Log(timeline: timeline, start: start))
         guard let last = run.last else { return run.missing == nil ? .nothing : .gone }
         // Without these segments the program guesses the segment size from any file, and one that is not written yet
         // has none.
         let segments = [start.segment(of: control.segmentBytes, on: timeline), log.name(of: last)]
         let program = [program("pg_waldump"), "--path=\(data)/pg_wal", "--start=\(start)"]
-        let (end, lastWords) = await programs.end(of: program + arguments + segments, tell: tell)
+        let (end, lastLine) = await programs.end(of: program + arguments + segments, report: report)
         if end == .exited(0) { return .records }
-        // So it fails at the end of the log. If it could not read the log, that does not mean that nothing is there.
-        if end == .exited(1), lastWords.contains("could not find a valid record") { return .nothing }
-        if end == .exited(1), lastWords.contains("error in WAL record") { return .records }
-        throw PortError(.rejected, "pg_waldump: \(end.summary(with: lastWords))")
+        // So it fails at the end of the WAL. If it could not read the WAL, that does not mean that nothing is there.
+        if end == .exited(1), lastLine.contains("could not find a valid record") { return .nothing }
+        if end == .exited(1), lastLine.contains("error in WAL record") { return .records }
+        throw PortError(.rejected, "pg_waldump: \(end.summary(with: lastLine))")
     }
 
     /// Whether it reached its timeline in the same way as the other server. Only a history that certainly differs
     /// counts as different.
-    func hasPast(of leader: ReplicationSource, on timeline: Int, _ control: ControlData) throws(PortError) -> Bool {
+    func hasPast(of primary: ReplicationSource, on timeline: Int, _ control: ControlData) throws(PortError) -> Bool {
         guard let own = history(of: timeline), let fork = own.last else { return true }
         do throws(PostgresFailure) {
-            guard try leader.history(within: ServerOperation.patience).begins(as: own) else { return false }
+            guard try primary.history(within: ServerOperation.patience).begins(as: own) else { return false }
             // Two servers that were promoted at the same position differ in their first record, which contains the
             // time.
             let segment = fork.segment(of: control.segmentBytes, on: timeline)
@@ -86,7 +86,7 @@ extension ServerFiles {
             // (PostgreSQL 15, `xlogrecord.h`, `xlog_internal.h`).
             let head = 24 + (offset == 0 ? 40 : (offset + 23) % 8192 < 24 ? 24 : 0)
             guard let first = read(head, of: segment, at: offset),
-                let others = try leader.log(in: segment, at: offset, bytes: head, within: ServerOperation.patience)
+                let others = try primary.log(in: segment, at: offset, bytes: head, within: ServerOperation.patience)
             else { return true }
             return Hex.encode(first) == others
         } catch {
@@ -101,8 +101,8 @@ extension ServerFiles {
         return bytes
     }
 
-    /// What only this server committed after the fork; `nil` where its log from then is gone.
-    func loneCommits(after fork: LogPosition, _ control: ControlData) async throws(PortError) -> DivergedCommits? {
+    /// What only this server committed after the fork; `nil` if its WAL from then is gone.
+    func divergedCommits(after fork: LogPosition, _ control: ControlData) async throws(PortError) -> DivergedCommits? {
         let commits = Mutex(DivergedCommits())
         let kinds = DivergedCommits.managers.map { "--rmgr=\($0)" }
         let found = try await dump(control.timeline, from: fork, control, kinds) { line in
@@ -111,7 +111,7 @@ extension ServerFiles {
         return found == .gone ? nil : commits.withLock { $0 }
     }
 
-    /// The same count, continued to the end of the log; `nil` where the log from its position is gone.
+    /// The same count, continued to the end of the WAL; `nil` if the WAL from its position is gone.
     func reading(_ known: ClientCommits) async throws(PortError) -> ClientCommits? {
         let commits = Mutex(known)
         let control = try await control()
@@ -127,7 +127,7 @@ extension ServerFiles {
     func makesTablespaces(_ control: ControlData) async throws(PortError) -> Bool {
         let isMade = Mutex(false)
         _ = try await dump(control.timeline, from: control.redo, control, ["--rmgr=Tablespace"]) { line in
-            if LogRecord(line)?.deed.hasPrefix("CREATE") == true { isMade.withLock { $0 = true } }
+            if WALRecord(line)?.details.hasPrefix("CREATE") == true { isMade.withLock { $0 = true } }
         }
         return isMade.withLock { $0 }
     }
@@ -150,11 +150,11 @@ struct ControlData: Hashable {
     /// The identifier that all copies of one cluster share.
     var system: String
     var timeline: Int
-    /// From here on its log of that timeline is certainly there; everything before is already saved in the data.
+    /// From here on its WAL of that timeline is certainly there; everything before is already saved in the data.
     var start: LogPosition
     /// How far a standby has certainly replayed.
     var recoveredTo: LogPosition?
-    /// From here on it applies its log when it starts.
+    /// From here on it applies its WAL when it starts.
     var redo: LogPosition
     /// Whether it follows another server, or did when it stopped.
     var isStandby: Bool
