@@ -1,7 +1,8 @@
+import DriverFactory
+import Driver
 import Hooks
 import StatusEndpoint
 import AgentFile
-import Databases
 import Domain
 import HTTP
 import Ports
@@ -12,12 +13,11 @@ package struct LocalCheckRunner: CheckRunner {
     private let probe: any WebProbe
     private let dialer: Dialer
     private let hooks: [HookName: HookDefinition]
-    let databases: ReplicationSampler
-    let backups: BackupInspector
+    private let databases: [DatabaseName: any DatabaseDriver]
+    let backups: [BackupName: any BackupDriver]
     let services: [ServiceName: ServiceDefinition]
     let parameters: [ParameterName: ParameterDefinition]
     let serials = KnownSerials()
-    let zones = KnownZones()
     private(set) var status: StatusServer?
 
     /// - Parameters:
@@ -37,9 +37,12 @@ package struct LocalCheckRunner: CheckRunner {
         environment: [String: String] = [:],
         dialer: Dialer = Dialer()
     ) {
-        self.databases = ReplicationSampler(databases, environment: environment)
-        web = WebClient(dialer: dialer)
-        self.backups = BackupInspector(backups, over: web)
+        let web = WebClient(dialer: dialer)
+        self.web = web
+        self.databases = databases.reduce(into: [:]) {
+            $0[$1.key] = $1.value.makeDriver(named: $1.key, environment: environment, over: web)
+        }
+        self.backups = backups.reduce(into: [:]) { $0[$1.key] = $1.value.makeDriver(named: $1.key, over: web) }
         self.services = services
         self.parameters = parameters
         self.hooks = hooks
@@ -47,7 +50,7 @@ package struct LocalCheckRunner: CheckRunner {
         probe = NetworkWebProbe(over: web)
     }
 
-    /// The same for a running agent, of which some checks tell others how it stands.
+    /// The same runner for a running agent, whose status some checks publish.
     package func knowing(_ status: StatusServer) -> LocalCheckRunner {
         var runner = self
         runner.status = status
@@ -60,20 +63,41 @@ package struct LocalCheckRunner: CheckRunner {
         case .tcp: await connect(check)
         case .dns: await askNameServer(check)
         case .hook: await runHook(check)
-        case .postgres: await lookAtServer(check)
-        case .postgresReplication: await addingZones(to: await lookAtReplication(check), check)
-        case .backup: await lookAtBackups(check)
-        case .cloudWatchAlarm: await lookAtAlarm(check)
-        case .cloudWatchMetric: await lookAtMetric(check)
+        case .postgres: await observeDatabase(of: check) { await $0.observeServer(for: check) }
+        case .postgresReplication: await observeDatabase(of: check) { await $0.observeReplication(for: check) }
+        case .backup: await checkBackups(check)
+        case .cloudWatchAlarm: await checkAlarm(check)
+        case .cloudWatchMetric: await checkMetric(check)
         case .cloudWatchLogs: await searchLogs(check)
-        case .cloudFront: await lookAtDistribution(check)
+        case .cloudFront: await checkDistribution(check)
         case .manifest: await compareWithManifest(check)
-        case .bucket: await lookAtBucket(check)
-        case .parameter: await lookAtParameter(check)
+        case .bucket: await checkBucket(check)
+        case .parameter: await checkParameter(check)
         case .cloudFormation: await compareStack(check)
         case .steering: await publishActivity(check)
         case nil: .notRun("this agent does not know the check \(check.uses): update the agent")
         }
+    }
+
+    /// Whether a database accepts writes now, as shown by a test write.
+    package func describe(_ name: DatabaseName, of application: ApplicationID?) async -> DatabaseDescription {
+        await databases[name]?.describe(for: application) ?? DatabaseDescription(name: name, application: application)
+    }
+
+    /// Call this every few seconds: the replication check reports what it has found.
+    package func diagnoseReplication() async {
+        for driver in databases.values { await driver.diagnoseReplication() }
+    }
+
+    private func observeDatabase(
+        of check: AssignedCheck,
+        _ observe: (any DatabaseDriver) async -> Observation
+    ) async -> Observation {
+        guard let name = check.with["database"]?.scalarText else { return .notRun("the check names no database") }
+        guard let driver = databases[DatabaseName(name)] else {
+            return .notRun("agent.yaml on this host defines no database \(name)")
+        }
+        return await observe(driver)
     }
 
     func definition(of hook: HookName) -> HookDefinition? { hooks[hook] }
@@ -99,7 +123,7 @@ package struct LocalCheckRunner: CheckRunner {
         let start = ContinuousClock.now
         switch await dialer.connect(to: host, port: port, within: check.timeout) {
         case .success(let connection):
-            // MySQL blocks a host after too many connections that end without a log-in.
+            // MySQL blocks a host after too many connections that end without a login.
             let found = port == MySQLLogin.port ? await MySQLLogin.run(on: connection, within: check.timeout) : nil
             connection.channel.close(promise: nil)
             var figures = ["connect_ms": connection.connect.inMilliseconds]
@@ -121,9 +145,4 @@ package struct LocalCheckRunner: CheckRunner {
             )
         }
     }
-}
-
-extension Observation {
-    /// A check that could not even start.
-    static func notRun(_ reason: String) -> Observation { Observation(outcome: .notRun, summary: reason, took: .zero) }
 }

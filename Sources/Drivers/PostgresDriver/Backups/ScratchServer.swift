@@ -1,0 +1,199 @@
+import AgentFile
+import Host
+import Ports
+import Synchronization
+
+/// A server on a copy of data, for as long as it is queried.
+struct ScratchServer: Sendable {
+    /// PostgreSQL's own program, with the place of the data.
+    let command: Command
+
+    /// Starts it, waits until it has applied the WAL and accepts connections, does the work, and stops it.
+    ///
+    /// - Throws: the server's message where it does not start.
+    func run<Value: Sendable>(
+        _ work: @Sendable () async throws(PortError) -> Value
+    ) async throws(PortError) -> Value {
+        let server = CommandRun(command, limits: ScratchPrograms.limits)
+        let (log, isOpen) = (ServerLog(), OneShot<Bool>())
+        async let end = withTaskCancellationHandler {
+            let end = await server.run(output: { if log.take($0) { isOpen.fulfil(true) } })
+            isOpen.fulfil(false)
+            return end
+        } onCancel: {
+            server.stop()
+        }
+        guard await isOpen.value else {
+            let end = await end
+            throw PortError(.rejected, "the server on the copy: \(log.complaint ?? end.summary)")
+        }
+        let result: Result<Value, PortError>
+        do throws(PortError) { result = .success(try await work()) } catch { result = .failure(error) }
+        server.stop()
+        _ = await end
+        return try result.get()
+    }
+
+    /// Its settings: little memory, only its own processes, and no retention of its own WAL.
+    static let settings = """
+        listen_addresses = ''
+        unix_socket_directories = '..'
+        archive_mode = off
+        restore_command = 'test -f ../log/%f && cp ../log/%f %p'
+        hot_standby = off
+        max_wal_senders = 0
+        max_logical_replication_workers = 0
+        autovacuum = off
+        shared_buffers = 64MB
+        dynamic_shared_memory_type = mmap
+        max_connections = 10
+        # As many as any server has: those that were prepared come back.
+        max_prepared_transactions = 1000
+        max_wal_size = 256MB
+        fsync = off
+        full_page_writes = off
+        # Copied as directories, they lead nowhere else.
+        allow_in_place_tablespaces = on
+        log_line_prefix = ''
+        lc_messages = 'C'
+        """
+}
+
+/// What a server logs while it starts.
+private final class ServerLog: Sendable {
+    private let state = Mutex((lines: LineCutter(), complaint: String?.none))
+
+    /// The last reason that it gave for its end.
+    var complaint: String? { state.withLock { $0.complaint } }
+
+    /// Consumes a piece of the server log. Returns whether the server accepts connections.
+    func take(_ piece: ArraySlice<UInt8>) -> Bool {
+        state.withLock { state in
+            let lines = state.lines.cut(piece)
+            for line in lines where line.hasPrefix("FATAL: ") || line.hasPrefix("PANIC: ") {
+                state.complaint = line.drop { $0 != " " }.trimmed
+            }
+            // A standby accepts "read-only connections".
+            return lines.contains { $0.contains("database system is ready to accept ") }
+        }
+    }
+}
+
+/// The files of a server, made from a base backup and ready to be started.
+struct RestoredCopy: Sendable {
+    let programs: ScratchPrograms
+    let definition: RestoreDefinition
+    let print: @Sendable (String) -> Void
+
+    /// - Parameter backup: a directory that `pg_basebackup` has made, of files or of archives.
+    /// - Throws: what is wrong with the backup.
+    func make(of backup: ReadableBackup) async throws(PortError) {
+        try await programs.run(["sh", "-c", Self.unpack, "sh", backup.path])
+        print("comparing it with its manifest")
+        // The WAL is read later, when it is applied.
+        try await programs.run(["\(definition.programs)/pg_verifybackup", "--no-parse-wal", "--quiet", "data"])
+        try await programs.run(["sh", "-c", Self.prepare, "sh", ScratchServer.settings, backup.log ?? ""])
+    }
+
+    /// Tablespaces become directories of the copy, wherever they were.
+    private static let unpack = #"""
+        set -eu
+        if [ -e "$1/PG_VERSION" ]; then
+            cp -RL --preserve=mode,timestamps "$1" data
+            exit
+        fi
+        mkdir data
+        for archive in "$1"/*.tar*; do
+            name=${archive##*/}
+            case ${name%%.*} in
+                base) part=. ;;
+                pg_wal) part=pg_wal ;;
+                *) part=pg_tblspc/${name%%.*} ;;
+            esac
+            mkdir -p "data/$part"
+            tar -xf "$archive" -C "data/$part"
+        done
+        cp "$1/backup_manifest" data/
+        """#
+
+    /// The other server's configuration is not kept: it says where to archive, which server to follow and what to load.
+    private static let prepare = #"""
+        set -eu
+        chmod 700 data
+        rm -f data/postgresql.auto.conf data/standby.signal data/recovery.signal data/tablespace_map data/postmaster.*
+        printf '%s\n' "$1" >data/postgresql.conf
+        echo 'local all all trust' >data/pg_hba.conf
+        : >data/pg_ident.conf
+        # A server needs these, and a bucket keeps no empty directories.
+        (cd data && mkdir -p pg_commit_ts pg_dynshmem pg_logical/mappings pg_logical/snapshots pg_notify pg_replslot pg_serial \
+            pg_snapshots pg_stat pg_stat_tmp pg_subtrans pg_tblspc pg_twophase pg_wal/archive_status)
+        [ -z "$2" ] || { ln -s "$2" log && : >data/recovery.signal; }
+        """#
+}
+
+/// Runs programs that can write to one directory only and have no network.
+///
+/// A restored server must not change anything of its original, which may run on the same host. The WAL contains the
+/// paths of tablespaces, and applying it first removes what is at these paths (PostgreSQL 15, `tablespace.c`). So the
+/// kernel shows every other file system read-only, and no network.
+struct ScratchPrograms: Sendable {
+    let directory: String
+    let user: String
+
+    /// The command that runs a program in this way, in the directory; it ends with this process.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` if there is no such user.
+    func command(_ arguments: [String]) throws(PortError) -> Command {
+        guard let account = Account(name: user) else {
+            throw PortError(.rejected, "there is no user \(user) on this host")
+        }
+        let environment = account.environment.merging(Command.plainLocale) { $1 }
+        let enclosed = Command.withoutSecrets + Self.modest + Self.enclosed + [directory]
+        return Command(enclosed + account.setpriv + Command.endingWithThis + arguments, environment: environment)
+    }
+
+    /// Runs a program to its end, or until the task is cancelled.
+    ///
+    /// - Throws: ``PortError/Code/rejected`` with its last output line when it fails.
+    func run(_ arguments: [String]) async throws(PortError) {
+        let (end, lastLine) = await Self.end(of: try command(arguments))
+        guard end != .exited(0) else { return }
+        throw PortError(.rejected, lastLine.isEmpty ? "\(arguments[0]): \(end.summary)" : lastLine)
+    }
+
+    /// How a program ends, by itself or because the task is cancelled.
+    static func end(of command: Command) async -> (CommandEnd, String) {
+        let run = CommandRun(command, limits: limits)
+        return await withTaskCancellationHandler {
+            await run.runQuietly()
+        } onCancel: {
+            run.stop()
+        }
+    }
+
+    /// A server needs time to end its processes.
+    static let limits = CommandLimits(
+        timeout: CommandLimits.day,
+        grace: .seconds(30),
+        starting: CommandLimits.patientStart
+    )
+
+    private static let enclosed = [
+        "unshare", "--mount", "--net", "--propagation", "private", "--", "sh", "-c", enclosure, "sh",
+    ]
+    /// In /proc/self/mountinfo a blank is written as \040 (proc(5)).
+    private static let enclosure = #"""
+        set -eu
+        own=$(realpath "$1")
+        mount --bind "$own" "$own"
+        while read -r _ _ _ _ point _; do
+            point=$(printf %b "$point")
+            [ "$point" = "$own" ] || [ ! -e "$point" ] || mount -o remount,bind,ro "$point"
+        done </proc/self/mountinfo
+        cd "$own"
+        shift
+        exec "$@"
+        """#
+    /// The agent has priority over everything else on its host; these programs have the lowest.
+    private static let modest = ["choom", "-n", "1000", "--", "nice", "-n", "19", "ionice", "-c", "3"]
+}

@@ -1,0 +1,330 @@
+import Driver
+import AgentFile
+import Domain
+import PostgreSQL
+
+/// The checks `postgres` and `postgres.replication` over SQL, for any PostgreSQL server that the agent can log in to.
+package struct PostgresChecks: Sendable {
+    private let name: DatabaseName
+    private let sampler: ReplicationSampler
+    /// A managed service archives WAL by itself, and promotes with its own privileges.
+    private let isManaged: Bool
+
+    package init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
+        self.name = name
+        sampler = ReplicationSampler(definition, named: name, environment: environment)
+        isManaged = definition.isManaged
+    }
+
+    /// Whether a server responds and accepts writes, and how close it is to its limits.
+    package func observeServer(for check: AssignedCheck) async -> Observation {
+        let writes = check.with["writes"] != .flag(false)
+        let limit = check.timeout
+        return await observe { place throws(PostgresFailure) in
+            try ServerState(trying: place, writes: writes, within: limit)
+        } judge: { state, took in
+            self.sampler.countTestWrite(state)
+            return self.judge(state, by: check, took)
+        }
+    }
+
+    /// How far a standby is behind, and whether a primary's standbys follow it.
+    package func observeReplication(for check: AssignedCheck) async -> Observation {
+        let limit = check.timeout
+        return await observe { place throws(PostgresFailure) in
+            try ReplicationState(of: place, within: limit)
+        } judge: { state, took in
+            switch state {
+            case .primary(let primary):
+                let observation = primary.observation(took, testWrites: self.sampler.testWrites)
+                return self.adding(primary.archive, to: observation)
+            case .standby(let standby):
+                return self.adding(standby.archive, to: self.judge(standby, by: check, took))
+            case .fenced(let fenced): return fenced.observation(took)
+            }
+        }
+    }
+
+    private func adding(_ archive: ArchiveSettings, to seen: Observation) -> Observation {
+        guard !isManaged else { return seen }
+        var observation = seen
+        let state = sampler.archiving(by: archive)
+        observation.figures[ReplicationFigure.archiving.rawValue] = Double(state.rawValue)
+        return observation
+    }
+
+    private func observe<State: Sendable>(
+        _ work: @escaping @Sendable (String) throws(PostgresFailure) -> State,
+        judge: (State, Duration) -> Observation
+    ) async -> Observation {
+        let start = ContinuousClock.now
+        let seen = await sampler.probe(work)
+        let took = ContinuousClock.now - start
+        switch seen {
+        case .success(let state): return judge(state, took)
+        case .failure(.unknown(let reason)): return .notRun(reason)
+        case .failure(.failed(let failure)):
+            // The server is alive. Connected clients are served, and other new clients would get no connection either.
+            if failure.hasNoConnectionLeft {
+                return Observation(outcome: .passed, summary: "", took: took)
+                    .warning("no connection is left for others: \(failure.message)")
+            }
+            guard !failure.isOurs else { return Observation(outcome: .notRun, summary: failure.message, took: took) }
+            let stopped = sampler.commandToStart.map {
+                "its server does not run; on its host: \($0)"
+            }
+            return Observation(outcome: .failed, summary: stopped ?? failure.message, took: took)
+        }
+    }
+
+    private func judge(_ state: ServerState, by check: AssignedCheck, _ took: Duration) -> Observation {
+        let complaints = state.complaints(by: check)
+        let (outcome, summary): (Observation.Outcome, String) =
+            if !complaints.isEmpty {
+                (.failed, complaints.joined(separator: "; "))
+            } else if let unknown = state.unknown(to: check) {
+                (.notRun, unknown)
+            } else {
+                (.passed, state.warning(by: check) ?? state.summary)
+            }
+        return Observation(outcome: outcome, summary: summary, took: took, figures: state.figures)
+    }
+
+    private func judge(_ standby: ReplicationState.Standby, by check: AssignedCheck, _ took: Duration) -> Observation {
+        let (lag, timeline) = sampler.lag(of: standby, probeTook: took)
+        let stop = sampler.stoppedStream(of: standby)
+        let position = standby.figures(timeline, isStopped: stop != nil)
+        if let hindrance = standby.hindrance, lag == nil || !sampler.mayPrepare {
+            let (outcome, mark): (Observation.Outcome, String) =
+                sampler.mayPrepare ? (.passed, "warning: ") : (.failed, "it cannot be promoted: ")
+            // The lag that was seen counts all the same.
+            let figures = position.merging(lag?.figures ?? [:]) { position, _ in position }
+            return Observation(outcome: outcome, summary: mark + hindrance, took: took, figures: figures)
+        }
+        guard let lag else {
+            let summary = (["the standby cannot tell how far it is behind"] + [stop?.cause].compactMap(\.self)).joined(
+                separator: "; "
+            )
+            return Observation(outcome: .notRun, summary: summary, took: took, figures: position)
+        }
+        let isTooOld = check.duration("fail_above").map { lag.behind > $0 } ?? false
+        let isOld = check.duration("warn_above").map { lag.behind > $0 } ?? false
+        let complaints =
+            [standby.hindrance, stop?.cause ?? standby.complaintOfSource].compactMap { $0 }
+            + standby.slots.compactMap(\.complaintOfStandby)
+            + (standby.mayBePromoted || isManaged
+                ? [] : ["postgres.promote would fail: \(ReplicationState.Standby.missingRight)"])
+        let warning = isOld || standby.receiver == nil || !complaints.isEmpty ? "warning: " : ""
+        return Observation(
+            outcome: isTooOld ? .failed : .passed,
+            summary: (isTooOld ? "" : warning) + ([standby.summary(lag)] + complaints).joined(separator: "; "),
+            took: took,
+            figures: position.merging(lag.figures) { position, _ in position }
+        )
+    }
+
+    /// Describes the database by a test write. Controllers wait for a changed description when they move its
+    /// application, and each change costs a message, so the same state always has the same text.
+    package func describe(for application: ApplicationID?) async -> DatabaseDescription {
+        var description = DatabaseDescription(name: name, application: application)
+        let seen = await sampler.probe { place throws(PostgresFailure) in
+            try ServerState(trying: place, writes: true, within: Self.longestWrite)
+        }
+        switch seen {
+        case .success(let state):
+            sampler.countTestWrite(state)
+            description.reason = state.refusalOfWrites
+            description.takesWrites = description.reason == nil
+        case .failure(.failed(let failure)) where !failure.isOurs:
+            (description.takesWrites, description.reason) = (false, failure.message)
+        case .failure: break
+        }
+        return description
+    }
+
+    /// Call this every few seconds: the check `postgres.replication` reports what it has found.
+    package func diagnoseReplication() async { await sampler.diagnoseStream() }
+
+    /// Customers do not wait longer either.
+    private static let longestWrite = Duration.seconds(5)
+}
+
+extension AssignedCheck {
+    fileprivate func duration(_ name: String) -> Duration? { with[name]?.scalarText.flatMap { Duration(text: $0) } }
+}
+
+extension ServerState {
+    fileprivate var summary: String {
+        let role = isStandby ? "standby" : writing == nil ? "primary" : "primary, takes writes"
+        return connections.map { "\(role), \($0) of \(mostConnections) connections" } ?? role
+    }
+
+    fileprivate func complaints(by check: AssignedCheck) -> [String] {
+        var complaints: [String] = []
+        if let fence {
+            complaints.append("the server is fenced (\(fence)) and takes no writes: \(ReplicationState.Fenced.remedy)")
+        }
+        if isReadOnly { complaints.append("the server takes no writes: it is read-only") }
+        if hasDiskSpace == false { complaints.append("the server takes no writes: its disk is full") }
+        if let waitingCommits, let longestWait, longestWait > check.duration("latency_above") ?? check.timeout {
+            complaints.append(
+                "\(waitingCommits) commits wait for a synchronous standby, the oldest for \(longestWait.text)"
+            )
+        }
+        if let limit = check.duration("latency_above"), (writing ?? connecting) > limit {
+            complaints.append(writing.map { "a write took \($0.text)" } ?? "a connection took \(connecting.text)")
+        }
+        return complaints
+    }
+
+    /// Warnings for operators. They must not cause a working server to be replaced, nor keep a standby from taking over.
+    fileprivate func warning(by check: AssignedCheck) -> String? {
+        var warnings: [String] = []
+        if isDatabaseReadOnly {
+            warnings.append(
+                "new sessions of this database are read-only: ALTER DATABASE … RESET default_transaction_read_only"
+            )
+        }
+        if let limit = check.with["connections_above"]?.scalarText.flatMap({ Int($0) }), let connections,
+            connections * 100 > limit * mostConnections
+        {
+            warnings.append("\(connections) of \(mostConnections) connections are in use")
+        }
+        if let limit = check.duration("transaction_above"), let oldest = oldestTransaction, oldest > limit {
+            warnings.append("a transaction has been open for \(oldest.text)")
+        }
+        return warnings.isEmpty ? nil : "warning: " + warnings.joined(separator: "; ")
+    }
+
+    /// Why a limit of the check cannot be judged.
+    fileprivate func unknown(to check: AssignedCheck) -> String? {
+        let needsRights = check.with["connections_above"] != nil || check.with["transaction_above"] != nil
+        guard needsRights, connections == nil else { return nil }
+        return "the agent's role cannot see other connections: GRANT pg_monitor to it"
+    }
+
+    fileprivate var figures: [String: Double] {
+        var figures = ["connect_ms": connecting.inMilliseconds, "writable": writing == nil ? 0 : 1]
+        figures["write_ms"] = writing?.inMilliseconds
+        figures["connections"] = connections.map { Double($0) }
+        figures["connections_limit"] = Double(mostConnections)
+        figures["waiting_commits"] = waitingCommits.map { Double($0) }
+        figures["oldest_transaction_seconds"] = oldestTransaction.map { $0.inMilliseconds / 1000 }
+        return figures
+    }
+
+    /// Why customers' writes fail; `nil` if they succeed.
+    fileprivate var refusalOfWrites: String? {
+        if let fence { return "it is fenced (\(fence))" }
+        if isStandby { return "it is a standby" + (source.map { " of \($0)" } ?? "") }
+        if isReadOnly { return "it is read-only" }
+        if hasDiskSpace == false { return "its disk is full" }
+        guard let longestWait, longestWait > Self.longestCommit else { return nil }
+        return "its commits wait for a synchronous standby: start that, or correct synchronous_standby_names"
+    }
+
+    private static var longestCommit: Duration { .seconds(5) }
+}
+
+extension ReplicationState.Slot {
+    /// A warning for operators; `nil` if the slot is in use.
+    fileprivate var complaint: String? {
+        let slot = (isLogical ? "logical slot " : "slot ") + name
+        if isLost {
+            return
+                "\(slot) has lost its log: its \(isLogical ? "reader has missed changes" : "standby needs a new copy")"
+        }
+        return isActive ? nil : "\(slot) is idle and keeps \(retainedBytes) bytes"
+    }
+
+    /// Slots stay on a replaced server, and keep its WAL although nothing reads it.
+    fileprivate var complaintOfStandby: String? {
+        guard !isCopied else { return nil }
+        return complaint.map { "\($0): run SELECT pg_drop_replication_slot('\(name)') there unless it is still needed" }
+    }
+}
+
+extension ReplicationState.Primary {
+    fileprivate func observation(_ took: Duration, testWrites: Int) -> Observation {
+        let complaints = slots.compactMap(\.complaint)
+        let place = timeline.map { " on timeline \($0)" } ?? ""
+        let summary = "primary\(place) at \(end), \(standbys) standbys stream"
+        let left = slots.filter { $0.isLogical && !$0.isCopied }.map(\.name).joined(separator: ", ")
+        let note = left.isEmpty ? [] : ["no standby has logical slot \(left): after a move its reader needs a new one"]
+        return Observation(
+            outcome: .passed,
+            summary: (complaints.isEmpty ? "" : "warning: ") + ([summary] + complaints + note).joined(separator: "; "),
+            took: took,
+            figures: figures(idleSlots: complaints.count, testWrites: testWrites)
+        )
+    }
+
+    private func figures(idleSlots: Int, testWrites: Int) -> [String: Double] {
+        var figures = ["standbys": Double(standbys), "idle_slots": Double(idleSlots)]
+        figures["retained_bytes"] = Double(slots.map(\.retainedBytes).max() ?? 0)
+        figures[ReplicationFigure.end.rawValue] = Double(end.bytes)
+        figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        figures[ReplicationFigure.fork.rawValue] = fork.map { Double($0.bytes) }
+        figures[ReplicationFigure.transactions.rawValue] = transactions
+        figures[ReplicationFigure.testWrites.rawValue] = Double(testWrites)
+        figures[ReplicationFigure.synchronous.rawValue] = isSynchronous ? 1 : 0
+        return figures
+    }
+}
+
+extension ReplicationState.Fenced {
+    /// Whether another server accepts writes, or is to take them, only the controllers know.
+    fileprivate static let remedy = """
+        rejoin it to the server that takes writes; if there is none, finish or roll back the move as holdfast status says, or \
+        unfence it where no move is open
+        """
+
+    /// Like a primary, it follows no other server. This must be visible before a promotion.
+    fileprivate func observation(_ took: Duration) -> Observation {
+        var figures = [ReplicationFigure.fenced.rawValue: 1.0]
+        figures[ReplicationFigure.end.rawValue] = end.map { Double($0.bytes) }
+        figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        let place = end.map { " at \($0)" } ?? ""
+        return Observation(
+            outcome: .passed,
+            summary: "warning: fenced (\(reason))\(place), follows no server: \(Self.remedy)",
+            took: took,
+            figures: figures
+        )
+    }
+}
+
+extension ReplicationState.Standby {
+    /// Its position in its source's WAL, so that others can compute what it lacks.
+    fileprivate func figures(_ timeline: Int?, isStopped: Bool) -> [String: Double] {
+        var figures = isStopped ? [ReplicationFigure.stopped.rawValue: 1.0] : [:]
+        figures[ReplicationFigure.received.rawValue] = received.map { Double($0.bytes) }
+        figures[ReplicationFigure.timeline.rawValue] = timeline.map { Double($0) }
+        return figures
+    }
+
+    fileprivate func summary(_ lag: ReplicationLag) -> String {
+        let gap = lag.gapBytes.map { $0 == 0 ? "" : ", at least \($0) bytes" } ?? ""
+        let behind = "at most \(lag.behind.text) behind\(gap)"
+        guard let receiver else { return "standby, receives nothing, \(behind)" }
+        let timeline = receiver.timeline.map { " on timeline \($0)" } ?? ""
+        return "standby, \(receiver.status) from \(receiver.source)\(timeline), \(behind)"
+    }
+
+    /// What may be wrong at a source that sends nothing. Only the source knows whether it has the slot.
+    fileprivate var complaintOfSource: String? {
+        guard !isReceiving, let neededSlot else { return nil }
+        return """
+            if its source is up, it may lack replication slot \(neededSlot): run \
+            SELECT pg_create_physical_replication_slot('\(neededSlot)') there
+            """
+    }
+}
+
+extension ReplicationLag {
+    fileprivate var figures: [String: Double] {
+        var figures = [ReplicationFigure.lag.rawValue: behind.inMilliseconds / 1000]
+        figures[ReplicationFigure.gap.rawValue] = gapBytes.map { Double($0) }
+        return figures
+    }
+}

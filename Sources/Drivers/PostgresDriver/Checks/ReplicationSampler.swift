@@ -1,0 +1,130 @@
+import AgentFile
+import Domain
+import Glibc
+import Host
+import Ports
+import PostgreSQL
+import Synchronization
+
+/// Probes one database, and remembers where the WAL of its source ended.
+final class ReplicationSampler: Sendable {
+    private let definition: DatabaseDefinition
+    private let name: DatabaseName
+    private let environment: [String: String]
+    private let clock = SystemTime()
+    private let samples = Mutex(SourceSamples())
+    private let stop = Mutex<StoppedStream?>(nil)
+    private let writes = Mutex(0)
+
+    init(_ definition: DatabaseDefinition, named name: DatabaseName, environment: [String: String]) {
+        self.definition = definition
+        self.name = name
+        self.environment = environment
+    }
+
+    /// Does the work with the connection string on a thread of its own. Returns its result, or why the database cannot
+    /// be asked.
+    func probe<Value: Sendable>(
+        _ work: @escaping @Sendable (String) throws(PostgresFailure) -> Value
+    ) async -> Result<Value, DatabaseFault> {
+        let place: String
+        do throws(PortError) { place = try definition.place.connectionString(of: name, in: environment) } catch {
+            return .failure(.unknown(error.message))
+        }
+        return await DedicatedThread.run {
+            do throws(PostgresFailure) { return .success(try work(place)) } catch { return .failure(.failed(error)) }
+        }
+    }
+
+    /// Finds out why a standby receives nothing from its source. That may take longer than a check can wait.
+    func diagnoseStream() async {
+        // From another host, the route to the source and the source's login rules are different.
+        guard definition.server != nil || isLocal == true else { return }
+        let found = await probe { place throws(PostgresFailure) in StoppedStream(at: place, within: .seconds(3)) }
+        stop.withLock { $0 = try? found.get() }
+    }
+
+    /// What ``diagnoseStream()`` has found, if it still applies.
+    func stoppedStream(of standby: ReplicationState.Standby) -> StoppedStream? {
+        standby.isQuiet ? stop.withLock { $0 } : nil
+    }
+
+    /// Counts a probe's test write, which is not a customer's.
+    func countTestWrite(_ state: ServerState) {
+        if state.writing != nil { writes.withLock { $0 += 1 } }
+    }
+
+    var testWrites: Int { writes.withLock { $0 } }
+
+    /// Whether a promotion can remove what holds up the replay of a standby: the agent of its own host must know how to restart it.
+    /// Agents of other hosts leave that to it.
+    var mayPrepare: Bool {
+        guard definition.server == nil else { return true }
+        return isLocal == false
+    }
+
+    /// The command that starts a server of this host which does not run; `nil` also while it is rebuilt, and must stay down.
+    var commandToStart: String? {
+        guard let server = definition.server else { return nil }
+        let files = ServerFiles(server) { _ in }
+        let isLeftAlone = [files.mark, "\(files.aside)/lock"].allSatisfy { (try? files.exists($0)) == false }
+        guard isLeftAlone, ServerProcesses(data: files.data).isEmpty else { return nil }
+        return server.start.words.map(ShellText.word).joined(separator: " ")
+    }
+
+    /// Whether the server archives its WAL. A standby does not run its command, so the agent on its host looks for the program.
+    func archiving(by settings: ArchiveSettings) -> WALArchiving {
+        guard settings.state == .on, let program = settings.program, let server = definition.server else {
+            return settings.state
+        }
+        let directories =
+            ["\(server.programs)"] + Self.usualPath + (environment["PATH"] ?? "").split(separator: ":").map(String.init)
+        let paths = program.hasPrefix("/") ? [program] : directories.map { "\($0)/\(program)" }
+        func isMissing(below root: String) -> Bool {
+            paths.allSatisfy { access(root + $0, F_OK) != 0 && errno == ENOENT }
+        }
+        // The server may run in a container.
+        guard isMissing(below: ""), let process = ServerProcesses(data: server.data.path).first else { return .on }
+        return isMissing(below: "/proc/\(process)/root") ? .missingProgram : .on
+    }
+
+    private static let usualPath = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
+
+    /// Whether its connection string leads to this host; `nil` if it has none.
+    private var isLocal: Bool? {
+        let text = try? definition.place.connectionString(of: name, in: environment)
+        return text.flatMap { try? ConnectionString($0) }?.isLocal
+    }
+
+    /// How far the standby may be behind its source at worst, `nil` if that is unknown; and its timeline.
+    func lag(of standby: ReplicationState.Standby, probeTook: Duration) -> (ReplicationLag?, timeline: Int?) {
+        let now = clock.now.instant
+        return samples.withLock { known in
+            if let receiver = standby.receiver, let end = receiver.sourceEnd, let ago = receiver.heardAgo {
+                // The server may have answered at any moment since it was asked.
+                known.note(end: end, at: now - probeTook - max(ago, .zero), timeline: receiver.timeline)
+            }
+            guard let received = standby.received else { return (nil, known.timeline) }
+            let gap = known.newest.map { received.gap(to: $0.end) }
+            // Everything that the source committed before the last replayed transaction is here. On a source with few
+            // writes that is long ago, so it counts only where nothing better is known.
+            let ago = known.complete(with: received).map { now - $0 } ?? standby.replayedAgo.map { max($0, .zero) }
+            return (ago.map { ReplicationLag(behind: $0, gapBytes: gap) }, known.timeline)
+        }
+    }
+}
+
+/// The writes of its source that a standby may lack.
+struct ReplicationLag: Hashable, Sendable {
+    /// It certainly has everything from before then.
+    var behind: Duration
+    /// The WAL that it had not received when the source last reported its end.
+    var gapBytes: UInt64?
+}
+
+/// Why nothing is known about a database.
+enum DatabaseFault: Error, Hashable, Sendable {
+    /// The agent cannot ask it.
+    case unknown(String)
+    case failed(PostgresFailure)
+}

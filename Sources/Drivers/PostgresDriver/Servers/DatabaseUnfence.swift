@@ -1,0 +1,209 @@
+import Driver
+import Domain
+import Host
+import Ports
+import PostgreSQL
+
+/// Lets the fenced server of this host accept writes again, on a new timeline, and prints its results as hooks do.
+///
+/// It can be interrupted at any moment and run again.
+package struct DatabaseUnfence: DatabaseWork, Sendable {
+    private let operation: ServerOperation
+    private let isAlone: Bool
+    private let files: ServerFiles
+
+    /// - Parameters:
+    ///   - operation: the server, and on whose behalf it is unfenced.
+    ///   - isAlone: whether an operator confirms that no other server accepts writes, or was promoted in its place.
+    ///     Other servers that respond are still respected.
+    package init(_ operation: ServerOperation, isAlone: Bool) {
+        self.operation = operation
+        self.isAlone = isAlone
+        files = operation.files()
+    }
+
+    /// - Throws: why it accepts no writes, and will not.
+    package func run() async throws(PortError) {
+        if try files.fence != nil { try files.requireDiskSpaceForTimeline() }
+        let lock = try await files.lock()
+        defer { lock.release() }
+        guard let reason = try files.fence else {
+            guard isDone() == true else { throw PortError(.rejected, "the server is not fenced") }
+            return
+        }
+        let timeline = try await files.control().timeline
+        try requirePlace(on: timeline)
+        try await files.start()
+        try await waitForFollowers(on: timeline)
+        let outcome = try await promote { () throws(PortError) in
+            try requirePlace(on: timeline)
+            try requireFence(reason)
+        }
+        try requireFence(reason)
+        try await files.unfence()
+        report(outcome.position, outcome.timeline)
+    }
+
+    /// Undoes what a move has done to its source: starts the server, and unfences it if it is fenced. One that has become a standby
+    /// stays one.
+    ///
+    /// - Throws: why it cannot accept writes again.
+    func restoreOldPrimary() async throws(PortError) {
+        try operation.requireCurrentEpoch()
+        guard case .whole = try await files.condition else {
+            throw PortError(
+                .rejected,
+                "an interrupted rejoin has replaced a part of the data in \(files.data): bring back its source, or restore a backup"
+            )
+        }
+        if try files.fence == nil { try await files.start() } else { try await run() }
+    }
+
+    /// Whether it is done; `nil` if that is unknown.
+    package func isDone() -> Bool? {
+        do throws(PortError) {
+            if let reason = try files.fence {
+                operation.print("not done: it is fenced (\(reason))")
+                return false
+            }
+        } catch {
+            operation.print(error.message)
+            return nil
+        }
+        do throws(PostgresFailure) {
+            let state = try operation.probe()
+            guard case .primary(let own) = state else {
+                operation.print("not done: \(state.role)")
+                return false
+            }
+            report(own.end, own.timeline)
+            return true
+        } catch {
+            operation.print(error.message)
+            return nil
+        }
+    }
+
+    private func report(_ end: LogPosition, _ timeline: Int?) {
+        operation.print("::output lsn=\(end)")
+        if let timeline { operation.print("::output timeline=\(timeline)") }
+        operation.print("is unfenced and takes writes, log at \(end)")
+    }
+
+    /// The condition throws where this is no longer allowed. It is checked again before each command to the server.
+    private func promote(
+        confirm: @escaping @Sendable () throws(PortError) -> Void
+    ) async throws(PortError) -> Promotion.Outcome {
+        let note: @Sendable () throws(PostgresFailure) -> Void = { () throws(PostgresFailure) in
+            do throws(PortError) { try confirm() } catch { throw PostgresFailure(.unfit, error.message) }
+        }
+        do throws(PostgresFailure) {
+            let promotion = Promotion(of: .fenced, at: operation.place, note: note, report: operation.print)
+            return try await promotion.run(wasRequested: true)
+        } catch {
+            throw PortError(.rejected, error.message)
+        }
+    }
+
+    // MARK: Conditions
+
+    private func requireFence(_ reason: String) throws(PortError) {
+        guard try files.fence == reason else { throw PortError(.rejected, "the server was fenced again meanwhile") }
+    }
+
+    /// Another server with a pending promotion will eventually accept writes, even if nothing waits for it any more. It
+    /// stops following this one as soon as it has applied everything that this one has.
+    private func waitForFollowers(on timeline: Int) async throws(PortError) {
+        let deadline = SystemTime().instant + Self.longestReturn
+        var pace = Pace()
+        while !isAlone {
+            let others = try requirePlace(on: timeline)
+            switch try? operation.probe() {
+            // An earlier run has come this far.
+            case .primary?: return
+            case .fenced(let own)? where others.allSatisfy { $0.follows(own) }: return
+            case .fenced?, .standby?, nil: break
+            }
+            guard SystemTime().instant < deadline else {
+                throw PortError(
+                    .rejected,
+                    "the other server does not follow this one: it may have been ordered to take writes" + Self.remedy
+                )
+            }
+            if pace.isDue { operation.print("waiting for the other server to follow this one") }
+            await pace.pause()
+        }
+    }
+
+    /// Only the holder of the lease may accept writes, and the writes of a server that was promoted in this one's place
+    /// must not be lost.
+    ///
+    /// - Returns: the states of the other servers.
+    @discardableResult
+    private func requirePlace(on timeline: Int) throws(PortError) -> [ReplicationState] {
+        try operation.requireCurrentEpoch()
+        let hasLease = try operation.holdsLease()
+        guard isAlone || hasLease else {
+            let message = "this host does not hold the write lease of \(operation.definition.application)"
+            throw PortError(.rejected, message + Self.remedy)
+        }
+        let others = try probeOthers()
+        for other in others { try require(other, notBeyond: timeline) }
+        return others
+    }
+
+    private func probeOthers() throws(PortError) -> [ReplicationState] {
+        var seen: [ReplicationState] = []
+        do throws(PortError) {
+            for server in try operation.others().servers {
+                do throws(PostgresFailure) {
+                    let patience = isAlone ? Self.shortPatience : ServerOperation.patience
+                    seen.append(try ReplicationState(of: server.text, within: patience))
+                } catch {
+                    guard isAlone else { throw PortError(.rejected, error.message) }
+                }
+            }
+        } catch {
+            guard !isAlone else { return seen }
+            let message = "it is unknown whether another server was promoted in this one's place: \(error.message)"
+            throw PortError(.rejected, message + Self.remedy)
+        }
+        return seen
+    }
+
+    private func require(_ other: ReplicationState, notBeyond timeline: Int) throws(PortError) {
+        let reached: Int?
+        switch other {
+        case .primary:
+            throw PortError(
+                .rejected,
+                "the other server takes writes: rejoin this one to it, or stop it to give up its writes"
+            )
+        case .standby(let standby): reached = standby.timeline
+        case .fenced(let fenced): reached = fenced.timeline
+        }
+        guard reached.map({ $0 <= timeline }) ?? isAlone else {
+            let place = reached.map { "on timeline \($0), and this one on \(timeline)" } ?? "on an unknown timeline"
+            throw PortError(.rejected, "the other server is \(place): another server was promoted in this one's place")
+        }
+    }
+
+    private static let remedy = "; if you know that no other server takes writes, run this by hand with --alone"
+    /// For servers that are said to be lost: customers wait meanwhile.
+    private static let shortPatience = Duration.seconds(2)
+    /// A standby tries to reach its source every 5 s (`wal_retrieve_retry_interval`).
+    private static let longestReturn = Duration.seconds(8)
+}
+
+extension ReplicationState {
+    /// Whether it has everything of that server and still receives, or was fenced too.
+    fileprivate func follows(_ source: Fenced) -> Bool {
+        switch self {
+        case .standby(let standby):
+            guard standby.isReceiving, let replayed = standby.replayed, let end = source.end else { return false }
+            return replayed >= end
+        case .fenced: return true
+        case .primary: return false
+        }
+    }
+}

@@ -1,0 +1,141 @@
+import CLinux
+import Domain
+import FoundationEssentials
+import Glibc
+import Host
+import Ports
+
+/// The processes of a server. However they were started, they all work in its data directory.
+struct ServerProcesses: Sendable {
+    /// The data directory.
+    let data: String
+
+    var isEmpty: Bool { living.isEmpty }
+
+    /// The process that has started the others.
+    var first: pid_t? { living.heads.first { !$0.servesSession }?.pid }
+
+    /// The segment of the WAL that the server waits for while it accepts no connections yet; `nil` if it is busy with
+    /// one.
+    var awaitedSegment: String? {
+        // Such as `postgres: 15/main: startup recovering 000000010000000000000002`.
+        living.lazy.filter { $0.state == "S" }.compactMap { process -> String? in
+            let words = TextFile.read("/proc/\(process.pid)/cmdline")?.split { " \0".contains($0) } ?? []
+            return words.contains("startup") ? words.last.map(String.init) : nil
+        }.first(where: WALArchive.isSegment)
+    }
+
+    /// Ends all present processes, and those that they start meanwhile. A server that is started afterwards is left
+    /// alone.
+    ///
+    /// - Throws: ``PortError/Code/unavailable`` when one of them does not vanish because the kernel holds it.
+    func end() async throws(PortError) {
+        let failure: PortError? = await DedicatedThread.run {
+            let doomed = living
+            // Sessions end at once, and everything committed reaches the disk and the standbys.
+            if end(doomed, by: SIGINT, within: Self.longestFarewell) { return nil }
+            if end(doomed, by: SIGQUIT, within: Self.longestFlight) { return nil }
+            return kill(doomed)
+        }
+        if let failure { throw failure }
+    }
+
+    /// Ends sessions as `pg_terminate_backend` does, which the agent's role may not call for all of them (PostgreSQL 15, 19.5).
+    ///
+    /// - Parameter sessions: the process ids that the server knows.
+    /// - Returns: how many were there.
+    func end(sessions: [pid_t]) -> Int {
+        let doomed = living.filter { $0.servesSession && $0.innerID.map(sessions.contains) ?? false }
+        for process in doomed { Glibc.kill(process.pid, SIGTERM) }
+        let deadline = SystemTime().instant + Self.longestFarewell
+        while doomed.contains(where: { ProcessEntry(pid: $0.pid)?.isSame(as: $0) == true }),
+            SystemTime().instant < deadline
+        {
+            usleep(Self.pollMicroseconds)
+        }
+        return doomed.count
+    }
+
+    /// Sends a signal to the first process of the server (PostgreSQL 15, 19.5). Returns whether all have ended.
+    private func end(_ doomed: [ProcessEntry], by signal: Int32, within limit: Duration) -> Bool {
+        for process in doomed.heads { Glibc.kill(process.pid, signal) }
+        let deadline = SystemTime().instant + limit
+        while !left(of: doomed).isEmpty {
+            guard SystemTime().instant < deadline else { return false }
+            usleep(Self.pollMicroseconds)
+        }
+        return true
+    }
+
+    private func kill(_ doomed: [ProcessEntry]) -> PortError? {
+        let deadline = SystemTime().instant + Self.longestDeath
+        // The first process goes together with its children, because it would replace them.
+        while let process = left(of: doomed).heads.first {
+            guard case .failure(let failure) = ProcessTree.kill(process.pid, until: deadline) else { continue }
+            return PortError(.unavailable, "the server: \(failure)")
+        }
+        return nil
+    }
+
+    /// The live ones, including processes whose server has died: they would continue their work.
+    private func left(of doomed: [ProcessEntry]) -> [ProcessEntry] {
+        let all = living
+        return all.filter { process in
+            doomed.contains { process.isSame(as: $0) && process.pid == $0.pid }
+                || !all.contains { $0.pid == process.parent } && process.servesSession
+        }
+    }
+
+    /// In a container the same path may be another directory, and another path may be this one.
+    private var living: [ProcessEntry] {
+        let directory = DirectoryIdentity(data)
+        return ProcessEntry.all().filter { process in
+            let place = "/proc/\(process.pid)/cwd"
+            // A failed disk yields no identity.
+            return process.isAlive && (directory.map { $0 == DirectoryIdentity(place) } ?? (link(place) == data))
+                && link("/proc/\(process.pid)/exe")?.split(separator: "/").last?.hasPrefix("postgres") == true
+        }
+    }
+
+    private func link(_ path: String) -> String? { try? FileManager.default.destinationOfSymbolicLink(atPath: path) }
+
+    /// How long a server may take to stop by itself.
+    private static let longestFarewell = Duration.seconds(3)
+    /// How long it may take when it saves nothing but its WAL.
+    private static let longestFlight = Duration.seconds(1)
+    private static let longestDeath = Duration.seconds(2)
+    private static let pollMicroseconds: UInt32 = 10_000
+}
+
+/// The directory that a path leads to, through any links and mounts; `nil` if there is none.
+struct DirectoryIdentity: Hashable {
+    private var device: [UInt32]
+    private var number: UInt64
+
+    init?(_ path: String) {
+        var facts = statx()
+        // The kernel's cached knowledge is enough: a disk that does not answer must not hold up a fence.
+        guard statx(AT_FDCWD, path, Self.asKnown, UInt32(STATX_INO), &facts) == 0 else { return nil }
+        (device, number) = ([facts.stx_dev_major, facts.stx_dev_minor], facts.stx_ino)
+    }
+
+    /// `AT_STATX_DONT_SYNC` (statx(2)).
+    private static let asKnown: Int32 = 0x4000
+}
+
+extension [ProcessEntry] {
+    /// Those that no other one of them has started.
+    fileprivate var heads: [ProcessEntry] { filter { process in !contains { $0.pid == process.parent } } }
+}
+
+extension ProcessEntry {
+    /// Whether it was started by the first process of a server. The first process itself is recognised by its command
+    /// line.
+    fileprivate var servesSession: Bool { TextFile.read("/proc/\(pid)/cmdline")?.hasPrefix("postgres: ") == true }
+
+    /// Its id in the container where it runs, or here (proc(5), `NSpid`).
+    fileprivate var innerID: pid_t? {
+        let line = TextFile.read("/proc/\(pid)/status")?.split(separator: "\n").first { $0.hasPrefix("NSpid:") }
+        return line?.split(whereSeparator: \.isWhitespace).last.flatMap { pid_t($0) }
+    }
+}
