@@ -153,7 +153,7 @@ extension DatabaseDefinition {
         in environment: [String: String]
     ) -> Bool {
         if let server { return server.application == application }
-        guard fence.kind == .nftables, rds == nil, let connection = connection(named: name, in: environment) else {
+        guard fence.kind == .nftables, !isManaged, let connection = connection(named: name, in: environment) else {
             return false
         }
         let isHere = connection.isLocal || connection.host.map(HostAddresses.all.contains) == true
