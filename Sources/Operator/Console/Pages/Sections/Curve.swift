@@ -1,3 +1,4 @@
+import Client
 import Domain
 import OperatorAPI
 import Reports
