@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import Client
+@testable import Console
 @testable import HTTPAPI
 
 /// Nobody but the operator's own browser gets anything from the console.
