@@ -172,7 +172,8 @@ urlpatterns = [path("admin/", admin.site.urls), path("pages/", include("django.c
         host.run("chown", "-R", "django", "/opt/django")
 
     def create(self, host: Machine) -> None:
-        host.run("sh", "-ec", f"""cd /opt/django; export DJANGO_SETTINGS_MODULE=settings DJANGO_SUPERUSER_PASSWORD={PASSWORD}
+        host.run("runuser", "-u", self.name, "--", "sh", "-ec", f"""cd /opt/django
+            export DJANGO_SETTINGS_MODULE=settings DJANGO_SUPERUSER_PASSWORD={PASSWORD}
             python3 -m django migrate; python3 -m django createsuperuser --noinput --username ada --email ada@example.com
             python3 -m django shell -c "{self.PAGE}" """)
 

@@ -96,6 +96,7 @@ def make_image(work: Path, binaries: Path) -> None:
         for library in map(Path, re.findall(r"=> (/\S*/swift/\S+)", run("ldd", binaries / program))):
             (image.root / library.parent.relative_to("/")).mkdir(parents=True, exist_ok=True)
             shutil.copy(library, image.root / library.relative_to("/"))
+    shutil.copy(DEPLOY / "package.d/holdfast-controller/holdfast-etcd", image.root / "usr/bin")
     shutil.copytree(DEPLOY / "systemd", image.root / "usr/lib/systemd/system", dirs_exist_ok=True)
     shutil.copy(DEPLOY / "package.d/holdfast-controller/sysusers", image.root / "usr/lib/sysusers.d/holdfast-controller.conf")
     image.run("sh", "-ec", (DEPLOY / "package.d/holdfast-controller/postinst").read_text(), "postinst", "configure")
@@ -185,6 +186,9 @@ class Testbed(Company):
             view = self.desk.type("holdfast check --output json").view
             if not view["obstacles"] and view.get("next"):
                 self.desk.type(view["next"])
+            if not view["obstacles"] and view["isGuarded"]:
+                # The bundle gives a database without sessions the fence inside PostgreSQL, which would hide a leak of the bridge.
+                self.east.run("sh", "-c", f"holdfast-agent fence remove {application.name} || true")
             return f"bypasses the fence in database {application.name}, from {APPLICATION_CONTAINER}" in str(view["obstacles"])
 
         wait_for("holdfast check names the client that bypasses the fence", is_named)
@@ -249,7 +253,8 @@ class Testbed(Company):
 
     def keep_logs(self, place: Path) -> None:
         place.mkdir(parents=True)
-        shutil.copy(self.desk.work.parent / "typed.log", place)
+        if (typed := self.desk.work.parent / "typed.log").exists():
+            shutil.copy(typed, place)
         for address, host in self.hosts.items():
             if host.first and host.machine.is_running:
                 command = "journalctl --no-pager -o short-iso; cat /var/log/postgresql/* /etc/holdfast/agent.yaml; nft list ruleset"
