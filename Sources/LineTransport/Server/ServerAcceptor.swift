@@ -24,6 +24,8 @@ final class ServerAcceptor: Sendable {
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             // Otherwise the kernel buffers megabytes for a peer that does not read, regardless of the limit here.
             .childChannelOption(.socketOption(.so_sndbuf), value: highest)
+            // Likewise for a peer that floods: autotuning lets the buffer grow to 32 MB.
+            .childChannelOption(.socketOption(.so_rcvbuf), value: 256 << 10)
             .childChannelOption(.writeBufferWaterMark, value: .init(low: highest / 2, high: highest))
             .childChannelInitializer { channel in self.accept(channel) }
     }
