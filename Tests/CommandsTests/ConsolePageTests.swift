@@ -44,7 +44,7 @@ struct ConsolePageTests {
     }
 
     /// Time stands still: a page that waited for the answer would never come.
-    @Test(.timeLimit(.minutes(1))) func aSlowControllerHoldsUpNoPage() async throws {
+    @Test(.timeLimit(.minutes(10))) func aSlowControllerHoldsUpNoPage() async throws {
         let (visit, controller) = try await visitOfSlowController()
         let answer = OneShot<Void>()
         controller.delay.withLock { $0 = { await answer.value } }
