@@ -32,7 +32,7 @@ struct FirstPlan {
     private static func fileName(_ outline: ClusterOutline) -> String { "\(outline.application).yaml" }
 
     private static func opening(_ outline: ClusterOutline) -> String {
-        // The RTO has room for the timeouts of all steps.
+        // The RTO covers the timeouts of all steps.
         let lease =
             "detection:\n  lease: {ttl: 15s}                      # for a single controller; with three leave it out\n"
         return """
