@@ -275,7 +275,7 @@ package struct DatabaseRejoin {
         }
     }
 
-    /// A standby that reconnects streams its last segment anew, so a restored source may have overwritten the end of its WAL files.
+    /// A standby that reconnects streams its last segment again, so a restored source may have overwritten the end of its WAL files.
     private func furthestPosition(_ control: ControlData) async -> LogPosition? {
         let replayed: LogPosition? =
             if case .standby(let standby)? = try? operation.probe() { standby.replayed } else { nil }
