@@ -1,6 +1,7 @@
 import Cryptography
 import Domain
 import Foundation
+import Host
 import Ports
 import TLS
 import TestSupport
@@ -217,6 +218,44 @@ import Testing
                 }
                 #expect(try authentications(server, files) == before + 2, "one was root's")
             }
+        }
+    }
+
+    @Test func probeReachesAnEtcdRestoredToBeforeItsToken() async throws {
+        try await withGuardedEtcd { server, files, arguments throws in
+            try demandUsers(server, files)
+            let (client, key) = (try EtcdClient(try settings(server, files, password: "sesam")), "/holdfast/key")
+            defer { client.close() }
+            try etcdctl(
+                server,
+                files,
+                """
+                e --user root:geheim snapshot save snapshot.db
+                for value in $(seq 20); do e --user root:geheim put \(key) $value; done
+                """
+            )
+            #expect(try await client.read(Data(key.utf8), at: server.endpoint).answer.kvs?.count == 1)
+            try await server.kill()
+            let peer = "http://127.0.0.1:\(server.peerPort)"
+            try etcdctl(
+                server,
+                files,
+                "e snapshot restore snapshot.db --data-dir restored --name solo --initial-cluster solo=\(peer) --initial-advertise-peer-urls \(peer)"
+            )
+            let restored = try EtcdServer(
+                ports: (server.port, server.peerPort),
+                directory: files.file("restored"),
+                scheme: "https",
+                arguments: arguments
+            )
+            defer { restored.remove() }
+            try await eventually("the restored etcd answers a new client") {
+                await problem(of: try settings(restored, files, password: "sesam")) == nil
+            }
+            var prober = MemberProber(client, reading: Data(key.utf8), time: SystemTime())
+            await prober.probe()
+            #expect(prober.members.map(\.state) == [.healthy], "\(prober.members)")
+            #expect(prober.answers.map { $0.kvs?.count ?? 0 } == [0])
         }
     }
 

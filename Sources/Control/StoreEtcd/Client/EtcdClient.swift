@@ -326,6 +326,14 @@ extension EtcdClient {
     /// The token is not used again, unless there is a newer one already.
     func forget(_ ended: String?) { state.withLock { if $0.token == ended { $0.token = nil } } }
 
+    /// Asks a member that left a request unanswered for a new token. A token contains the Raft index at which it was issued, and
+    /// etcd holds a request until it has reached that index: after a restore from a snapshot, perhaps for days. A member that is
+    /// really down issues none, so the old token stays in use with the others.
+    func replaceIfStale(_ stale: String?, at endpoint: String) async {
+        guard let account = settings.account else { return }
+        _ = try? await token(of: account, at: endpoint, insteadOf: stale)
+    }
+
     /// The cached token, unless it is the one that expired; otherwise a new one.
     private func token(
         of account: EtcdSettings.Account,

@@ -19,7 +19,13 @@ extension EtcdClient {
         return try await authenticated(endpoint) { token throws(EtcdFailure) in
             var question = self.question(endpoint, "kv/range", body, token, keepsConnection: false)
             question.connectLimit = nil
-            let answer = try await self.send(question, to: endpoint, within: Self.probeTimeout)
+            let answer: WebAnswer
+            do throws(EtcdFailure) {
+                answer = try await self.send(question, to: endpoint, within: Self.probeTimeout)
+            } catch {
+                if case .unanswered = error { await self.replaceIfStale(token, at: endpoint) }
+                throw error
+            }
             let clock = answer.header("date").flatMap(HTTPDate.seconds).map { Timestamp(milliseconds: $0 * 1000) }
             return (try self.read(answer.body, status: answer.status ?? 0, from: endpoint), clock)
         }
