@@ -40,6 +40,14 @@ struct TimeTests {
         #expect(Duration.milliseconds(milliseconds).roundedUp.text == text)
     }
 
+    @Test(arguments: [
+        (0, "0s"), (250, "250ms"), (1000, "1s"), (3303, "3.4s"), (9901, "10s"), (10_001, "11s"), (79_973, "1m20s"),
+        (3_599_001, "1h"), (7_440_500, "2h5m"), (-3303, "-3.4s"),
+    ])
+    func measuredDurationsAreRoundedUpForDisplay(milliseconds: Int, text: String) {
+        #expect(Duration.milliseconds(milliseconds).roundedText == text)
+    }
+
     @Test(arguments: ["", "5", "s", "1.5h", "-2s", "3w", "99999999999999999999s", "9223372036854775807d"])
     func otherFormsOfDurationAreRefused(text: String) {
         #expect(Duration(text: text) == nil)

@@ -66,7 +66,7 @@ struct RDSChecks: Sendable {
             let limit = check.with["fail_above"]?.scalarText.flatMap { Duration(text: $0) }
             return Observation(
                 outcome: limit.map { lag > $0 } == true ? .failed : .passed,
-                summary: "\(state.summary), at most \(lag.text) behind",
+                summary: "\(state.summary), at most \(lag.roundedText) behind",
                 took: ContinuousClock.now - start,
                 figures: [ReplicationFigure.lag.rawValue: lag / .seconds(1)]
             )

@@ -31,6 +31,6 @@ package struct ConfirmedCost: Sendable {
         guard let loss else { return nil }
         guard let present = now.loss else { return "It is no longer known how many writes would be lost" }
         let isWorse = present > loss + max(.seconds(5), loss / 4)
-        return isWorse ? "The loss of \(loss.text) has become \(present.roundedUp.text)" : nil
+        return isWorse ? "The loss of \(loss.roundedUp.text) has become \(present.roundedUp.text)" : nil
     }
 }

@@ -97,7 +97,8 @@ struct FenceStatusCommand: AsyncParsableCommand {
         }
         print("\(status.tableCount - status.tablesWithout.count) of \(status.tableCount) tables have the fence")
         let writes = status.permission.map { rest in
-            rest > .seconds(86_400) ? "permitted until an agent starts with this fence" : "permitted for \(rest.text)"
+            rest > .seconds(86_400)
+                ? "permitted until an agent starts with this fence" : "permitted for \(rest.roundedText)"
         }
         print("writes are \(writes ?? "refused")")
         for gap in status.gaps { print("warning: \(gap)") }

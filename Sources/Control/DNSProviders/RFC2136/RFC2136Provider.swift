@@ -138,8 +138,8 @@ package struct RFC2136Provider: DNSProvider {
         guard let server = signature.serverTime else { return "the clocks are more than \(TSIGKey.fudge) s apart" }
         let skew = skew(server)
         return skew < .zero
-            ? "its clock is \((.zero - skew).text) behind this machine's"
-            : "its clock is \(skew.text) ahead of this machine's"
+            ? "its clock is \((.zero - skew).roundedText) behind this machine's"
+            : "its clock is \(skew.roundedText) ahead of this machine's"
     }
 }
 

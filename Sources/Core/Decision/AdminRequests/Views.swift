@@ -350,7 +350,7 @@ extension Assessment {
     fileprivate func missing(for view: RegionView) -> [String] {
         var missing: [String] = []
         if let suspected = view.suspected, let wait = view.suspectedIn {
-            missing.append("\(suspected.rawValue) takes effect in \(wait.text) if nothing changes")
+            missing.append("\(suspected.rawValue) takes effect in \(wait.roundedText) if nothing changes")
         }
         let down = votes.count { $0.vote == .down }
         let quorum = votes.count / 2 + 1

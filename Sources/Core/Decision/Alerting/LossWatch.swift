@@ -76,7 +76,7 @@ extension Alerting {
             guard isPaged, let least, isCovered,
                 best?.origin != .backup || !hasFailingBackups(application, at: now.instant)
             else { return }
-            let reason = "it would cost \(least.text) of writes now; the objective is \(limit.text)"
+            let reason = "it would cost \(least.roundedText) of writes now; the objective is \(limit.text)"
             return settle(.exposure(application), reason)
         }
         if isPaged { return noteDivergences(of: state) }
@@ -84,7 +84,8 @@ extension Alerting {
         lossWatch.exposedSince[application] = since
         let patience = least == nil ? Self.unknownPatience : Self.exposurePatience
         guard now.instant - since >= patience else { return }
-        let cost = least.map { "would cost \($0.text) of writes now" } ?? "would cost an unknown amount of writes"
+        let cost =
+            least.map { "would cost \($0.roundedText) of writes now" } ?? "would cost an unknown amount of writes"
         raise(
             .exposure(application),
             "\(application): the loss of \(state.assignment.region) \(cost); the objective is \(limit.text)",

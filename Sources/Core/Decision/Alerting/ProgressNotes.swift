@@ -13,7 +13,7 @@ extension Alerting {
                 notes + (asked.map { [$0] } ?? [])
                 + cluster.unavailableApplications(in: incident).prefix(Self.mostLines).map(situation)
             let age = (now.wall - incident.openedAt).brief
-            let title = "open for \(age.text): \(incident.headline)"
+            let title = "open for \(age.roundedText): \(incident.headline)"
             record(.incident(.noted(incident.id, [title] + lines, facts: [.progress])))
             notify(.note, incident.subject, incident.id, title, lines, to: readers(of: incident))
         }

@@ -97,7 +97,7 @@ enum LocalEvidence: Hashable, Sendable {
         case .noAgents: "no agent of this region has been heard in the last 24 hours"
         case .allDrained(let count): "all agents of this region are drained: \(count)"
         case .reporting(let count, let expected): "\(count) of \(expected) agents report"
-        case .notHeard(let agent, let since): "agent \(agent) not heard for \((now - since).text)"
+        case .notHeard(let agent, let since): "agent \(agent) not heard for \((now - since).roundedText)"
         case .down(let check, let agent, let summary): "agent \(agent): \(check) down, \(summary)"
         }
     }

@@ -65,7 +65,7 @@ extension DNSClockReading {
             guard distance > Self.tolerableSkew else { return .works }
             let side = skew < .zero ? "behind" : "ahead of"
             return .fails(
-                "the name server's clock is \(distance.text) \(side) this controller's: synchronise both, or it refuses the key"
+                "the name server's clock is \(distance.roundedText) \(side) this controller's: synchronise both, or it refuses the key"
             )
         }
     }

@@ -123,7 +123,8 @@ extension Recovery {
             leaseHolders.keys.compactMap { monitoring.leases.drainedSince[$0] }
             .map { now.instant.duration(to: $0 + QuorumWatch.doubt + longestHold(of: plan)) }.max() ?? .zero
         return rest > .zero
-            ? "the last lease of its drained agent may last for \(rest.text) more: skip the step after that" : nil
+            ? "the last lease of its drained agent may last for \(rest.roundedText) more: skip the step after that"
+            : nil
     }
 
     /// Why an agent may not get leases again yet.

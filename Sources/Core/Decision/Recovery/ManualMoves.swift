@@ -68,7 +68,7 @@ extension Recovery {
             return ""
         }
         let wait = Duration.seconds((suspected.at - now.instant).components.seconds + 1)
-        return ", and may be healthy in \(wait.text): try again then"
+        return ", and may be healthy in \(wait.roundedText): try again then"
     }
 
     /// A failover may lose data; from a healthy region there is a better way.

@@ -81,7 +81,7 @@ extension Recovery {
         answer(
             request,
             .done,
-            "\(application) will be active in \(region) when all earlier leases have ended (at most \(wait.text) from now)"
+            "\(application) will be active in \(region) when all earlier leases have ended (at most \(wait.roundedText) from now)"
         )
     }
 

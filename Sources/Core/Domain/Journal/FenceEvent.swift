@@ -47,7 +47,7 @@ package struct RecordedClosings: Hashable, Codable, Sendable {
 
     /// Completes a sentence that begins with "the fence".
     package var summary: String {
-        let length = lasted.map { " for \(Duration.milliseconds($0.wholeMilliseconds).text)" } ?? ""
+        let length = lasted.map { " for \($0.roundedText)" } ?? ""
         return
             "closed unplanned \(times == 1 ? "" : "\(times) times, last ")at \(at)\(length), because \(cause.summary)"
     }

@@ -246,8 +246,9 @@ package struct HourlyExposure: Hashable, Codable, Sendable {
 
     fileprivate var summary: String {
         let parts = [
-            worst.map { "up to \($0.text)" }, exceeded > .zero ? "above the objective for \(exceeded.text)" : nil,
-            unknown > .zero ? "unknown for \(unknown.text)" : nil,
+            worst.map { "up to \($0.roundedText)" },
+            exceeded > .zero ? "above the objective for \(exceeded.roundedText)" : nil,
+            unknown > .zero ? "unknown for \(unknown.roundedText)" : nil,
         ]
         return "\(application) \(parts.compactMap { $0 }.joined(separator: ", "))"
     }

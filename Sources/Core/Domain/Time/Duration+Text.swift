@@ -29,6 +29,16 @@ extension Duration {
         return text
     }
 
+    /// A measured duration, for display: `250ms`, `3.4s`, `1m20s`, `2h5m`. It is rounded up, so that "at most" stays true.
+    /// Plans, commands and JSON use ``text``.
+    package var roundedText: String {
+        let exact: Int64 = wholeMilliseconds
+        guard exact >= 1000 else { return exact < 0 ? "-" + (Duration.zero - self).roundedText : text }
+        let step: Int64 = exact < 10_000 ? 100 : exact < 3_600_000 ? 1000 : 60_000
+        let rounded: Int64 = ((min(exact, .max - step) - 1) / step + 1) * step
+        return rounded % 1000 == 0 ? Duration.milliseconds(rounded).text : "\(rounded / 1000).\(rounded % 1000 / 100)s"
+    }
+
     /// Reads what ``text`` writes: numbers, each with a unit of `d`, `h`, `m`, `s` or `ms`; `nil` for anything else.
     package init?(text: some StringProtocol) {
         var total: Int64 = 0

@@ -84,7 +84,7 @@ extension Execution {
         guard let track = progress.trackBetweenTries, case .betweenTries(let reason) = track.stage else {
             return "to find an agent connected again"
         }
-        let wait = ExecutionPass(self, at: now).beginsAt(next).map { max(.zero, $0 - now.instant).text }
+        let wait = ExecutionPass(self, at: now).beginsAt(next).map { max(.zero, $0 - now.instant).roundedText }
         return "to be tried again\(wait.map { " in \($0)" } ?? ""), after: \(reason)"
     }
 

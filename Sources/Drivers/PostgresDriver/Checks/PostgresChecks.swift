@@ -172,7 +172,9 @@ extension ServerState {
             )
         }
         if let limit = check.duration("latency_above"), (writing ?? connecting) > limit {
-            complaints.append(writing.map { "a write took \($0.text)" } ?? "a connection took \(connecting.text)")
+            complaints.append(
+                writing.map { "a write took \($0.roundedText)" } ?? "a connection took \(connecting.roundedText)"
+            )
         }
         return complaints
     }
@@ -191,7 +193,7 @@ extension ServerState {
             warnings.append("\(connections) of \(mostConnections) connections are in use")
         }
         if let limit = check.duration("transaction_above"), let oldest = oldestTransaction, oldest > limit {
-            warnings.append("a transaction has been open for \(oldest.text)")
+            warnings.append("a transaction has been open for \(oldest.roundedText)")
         }
         return warnings.isEmpty ? nil : "warning: " + warnings.joined(separator: "; ")
     }
@@ -305,7 +307,7 @@ extension ReplicationState.Standby {
 
     fileprivate func summary(_ lag: ReplicationLag) -> String {
         let gap = lag.gapBytes.map { $0 == 0 ? "" : ", at least \($0) bytes" } ?? ""
-        let behind = "at most \(lag.behind.text) behind\(gap)"
+        let behind = "at most \(lag.behind.roundedText) behind\(gap)"
         guard let receiver else { return "standby, receives nothing, \(behind)" }
         let timeline = receiver.timeline.map { " on timeline \($0)" } ?? ""
         return "standby, \(receiver.status) from \(receiver.source)\(timeline), \(behind)"

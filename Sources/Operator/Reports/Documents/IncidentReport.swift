@@ -24,7 +24,8 @@ package struct IncidentReport {
     }
 
     private var summary: [Document.Block] {
-        let end = incident.resolvedAt.map { "\($0), after \(($0 - incident.openedAt).text)" } ?? "it is still open"
+        let end =
+            incident.resolvedAt.map { "\($0), after \(($0 - incident.openedAt).roundedText)" } ?? "it is still open"
         let rows = [
             ("Applications", incident.applications.map(\.rawValue).joined(separator: ", ")),
             ("Began", "\(incident.openedAt)"), ("Ended", end),
@@ -42,14 +43,16 @@ package struct IncidentReport {
                     "; the objective of \($0.text) was \(recovery.took > $0 ? "missed" : "kept")"
                 }
                 return [
-                    .text("\(history.application) was recovered in \(recovery.target) after \(recovery.took.text)"),
+                    .text(
+                        "\(history.application) was recovered in \(recovery.target) after \(recovery.took.roundedText)"
+                    ),
                     .text("\(objective ?? ""). The first bad sign was at \(recovery.began)."),
                 ]
             }
         }
         let recovered = Set(histories.flatMap(\.recoveries).map(\.execution))
         let others = executions.filter { !recovered.contains($0.id) }.map { execution -> Document.Prose in
-            let took = execution.took.map { " after \($0.text)" } ?? ""
+            let took = execution.took.map { " after \($0.roundedText)" } ?? ""
             return [.text("\(execution.id) is \(execution.outcome?.text.plain ?? "under way")\(took)")]
         }
         let none = Document.Block.paragraph(["No application had to be recovered."])
@@ -74,14 +77,14 @@ package struct IncidentReport {
         let way =
             execution.source == execution.target
             ? "in \(execution.source)" : "\(execution.source) → \(execution.target)"
-        let took = execution.took.map { " after \($0.text)" } ?? ""
+        let took = execution.took.map { " after \($0.roundedText)" } ?? ""
         let end =
             "\(execution.outcome?.text.plain ?? "still under way")\(took)\(execution.reason.map { ": \($0)" } ?? "")"
         let rows = execution.steps.map { step -> [Document.Prose] in
             let outputs = step.outputs.sorted { $0.key < $1.key }.map { "\($0)=\($1)" }
             let details = ([step.reason].compactMap { $0 } + outputs).filter { !$0.isEmpty }.joined(separator: "; ")
             return [
-                [.text("\(step.id)")], [.text(step.state.text.plain)], [.text(step.took?.text ?? "–")],
+                [.text("\(step.id)")], [.text(step.state.text.plain)], [.text(step.took?.roundedText ?? "–")],
                 [.text(details)],
             ]
         }
@@ -115,7 +118,7 @@ package struct IncidentReport {
             [.text("\(name): \(step.state.text.plain)\(step.attempt > 1 ? " after \(step.attempt) tries" : "")")]
         }
         let slowest = steps.max { $0.step.took ?? .zero < $1.step.took ?? .zero }.flatMap { name, step in
-            step.took.map { took -> Document.Prose in [.text("\(name) took longest: \(took.text)")] }
+            step.took.map { took -> Document.Prose in [.text("\(name) took longest: \(took.roundedText)")] }
         }
         let items = failed + (slowest.map { [$0] } ?? [])
         return items.isEmpty ? [] : [.heading(2, "What was slow or failed"), .list(items)]

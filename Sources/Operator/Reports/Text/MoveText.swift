@@ -28,6 +28,6 @@ package enum MoveText {
     }
 
     private static func wait(_ wait: Duration, for move: MoveView) -> String {
-        "at most \(wait.text) if \(move.source) is silent, because a restarted controller has left it a long lease"
+        "at most \(wait.roundedText) if \(move.source) is silent, because a restarted controller has left it a long lease"
     }
 }

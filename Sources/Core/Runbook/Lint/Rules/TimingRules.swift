@@ -87,7 +87,7 @@ struct LeaseTimingRule: LintRule {
         guard detection.lease.ttl < least else { return [] }
         let message = """
             a lease of \(detection.lease.ttl.text) ends when two reports are lost; write at least \(least.text) \
-            (3 × report_every + a round trip of \(context.facts.roundTrip.text)), or report more often
+            (3 × report_every + a round trip of \(context.facts.roundTrip.roundedText)), or report more often
             """
         return [Finding(.error, .leaseTooShort, at: LintContext.detection["lease"]["ttl"], message)]
     }
