@@ -18,6 +18,7 @@ final class EtcdServer: Sendable {
     let endpoint: String
     /// For clients.
     let port: UInt16
+    let peerPort: UInt16
     private let process: Process
     private let input: FileHandle
     let directory: String
@@ -36,6 +37,7 @@ final class EtcdServer: Sendable {
     ) throws {
         let directory = directory ?? "/dev/shm/holdfast-etcd-\(UUID().uuidString)"
         self.directory = directory
+        peerPort = ports.peer
         let peer = "http://127.0.0.1:\(ports.peer)"
         endpoint = "\(scheme)://127.0.0.1:\(ports.client)"
         port = ports.client
