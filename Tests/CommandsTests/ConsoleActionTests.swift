@@ -125,7 +125,7 @@ struct ConsoleActionTests {
 
     @Test func aDeniedMoveOffersWhatItsDenialsNameWhereThatWouldLetItGo() async throws {
         let visit = try await Visit(night.controller())
-        night.move.withLock { $0.denials = [Denial(.dataLoss, "unknown (accept it with --override unknown-loss)")] }
+        night.move.withLock { $0.denials = [Denial(.dataLoss, "the loss is unknown", override: .unknownLoss)] }
         let page = await visit.get("confirm?order=failover+printapp").body
         #expect(page.contains("<button disabled>") && page.contains("accepting that any number of writes may be lost"))
         #expect(page.contains("order=failover%20printapp%20--override%20unknown-loss&"), "\(page)")

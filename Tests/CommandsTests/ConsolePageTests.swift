@@ -180,7 +180,7 @@ struct ConsolePageTests {
         var status = Night.asking(loss: nil)
         var (briefing, incident) = (try #require(status.applications[0].briefing), Samples.incident)
         (briefing.headline, briefing.wrong, briefing.waitsFor) = (text, [text, text], text)
-        (briefing.choices[0].text, briefing.did) = (text, [.init(at: Samples.now, text)])
+        (briefing.choices[0], briefing.did) = (.init(text, cost: text), [.init(at: Samples.now, text)])
         (incident.title, incident.timeline) = (text, [.init(at: Samples.now, by: OperatorName(text), text: text)])
         status.applications[0].briefing = briefing
         status.applications[0].onCall = text

@@ -240,7 +240,7 @@ extension Controller: LinkHandler {
         machine?.linkedIncident(id, on: channel, at: ports.time.now.wall)
     }
 
-    package nonisolated func briefing(of id: IncidentID, on channel: ChannelID) async -> [String] {
+    package nonisolated func briefing(of id: IncidentID, on channel: ChannelID) async -> [LinkedIncident.Line] {
         let machine = await machine
         return machine?.briefingBehindLink(to: id, on: channel) ?? []
     }

@@ -93,18 +93,18 @@ package struct LinkServer: Sendable {
 struct LinkPage {
     let incident: LinkedIncident
     /// Its title first, and its command last.
-    var briefing: [String] = []
+    var briefing: [LinkedIncident.Line] = []
 
     var html: String {
         // The clocks of two controllers may differ.
         let age = max(incident.now - incident.openedAt, .zero)
         let lines = [
-            "<h1>\((briefing.first ?? incident.title).escapedForMarkup)</h1>",
+            "<h1>\((briefing.first?.text ?? incident.title).escapedForMarkup)</h1>",
             "<p>\(incident.id), since \(incident.openedAt.text) (\(age.brief.text))</p>", state,
         ]
         let answers = briefing.dropFirst().map { line in
-            line.hasPrefix("holdfast")
-                ? "<p><code>\(line.escapedForMarkup)</code></p>" : "<p>\(line.escapedForMarkup)</p>"
+            line.isCommand
+                ? "<p><code>\(line.text.escapedForMarkup)</code></p>" : "<p>\(line.text.escapedForMarkup)</p>"
         }
         return Self.document((lines + answers).joined(separator: "\n"), isWaiting: isWaiting)
     }

@@ -8,7 +8,9 @@ extension Notification {
     func shownDetails(atMost longest: Int) -> String {
         let all = details.joined(separator: "\n")
         guard all.utf16.count > longest else { return all }
-        let ending = severity == .page && details.last?.hasPrefix("holdfast") == true ? details.suffix(2) : []
+        // A page ends with its command and the line that introduces it.
+        let last = details.suffix(2)
+        let ending = severity == .page && last.joined(separator: "\n").utf16.count < longest / 2 ? last : []
         var (lines, length) = ([String](), ending.reduce(0) { $0 + $1.utf16.count + 1 })
         for detail in details.dropLast(ending.count) {
             length += detail.utf16.count + 1

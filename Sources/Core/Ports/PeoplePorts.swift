@@ -42,7 +42,7 @@ package protocol LinkHandler: Sendable {
     /// What to show; `nil` for an incident that is not known, or not yet.
     func linkedIncident(_ id: IncidentID, on channel: ChannelID) async -> LinkedIncident?
     /// The current status, worded as in a page: the title, then the details. Empty for a resolved incident.
-    func briefing(of id: IncidentID, on channel: ChannelID) async -> [String]
+    func briefing(of id: IncidentID, on channel: ChannelID) async -> [LinkedIncident.Line]
     /// Handles the acknowledge button. `name` is self-reported; `nil` if none was given.
     func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) async
 }

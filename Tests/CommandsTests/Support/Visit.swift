@@ -108,8 +108,8 @@ final class Night: Sendable {
         var briefing = Briefing(.notServed, .action, headline: "Customers cannot use printapp", next: next)
         briefing.waitsFor = "your answer: may it move?"
         briefing.choices = [
-            .init("no: it stays", command: "holdfast reject Q-7 --reason INC-1"),
-            .init("yes: it moves", command: next.command, loss: loss),
+            .init("no", cost: "it stays", command: "holdfast reject Q-7 --reason INC-1"),
+            .init("yes", cost: "it moves", command: next.command, loss: loss),
         ]
         var status = Samples.briefed([briefing])
         status.questions = [

@@ -214,7 +214,9 @@ import Testing
         let cluster = Cluster.healthy(.example(mode: .approval))
         cluster.kill("a")
         cluster.run(for: .seconds(30))
-        func lines() -> [String] { cluster.controller.briefingBehindLink(to: "INC-1", on: "ops") }
+        func lines() -> [String] { cluster.controller.briefingBehindLink(to: "INC-1", on: "ops").map(\.text) }
+        let commands = cluster.controller.briefingBehindLink(to: "INC-1", on: "ops").filter(\.isCommand).map(\.text)
+        #expect(Set(commands) == ["holdfast reject Q-1 --reason INC-1", "holdfast approve Q-1"])
         #expect(
             lines().first?.hasPrefix("Customers cannot use app: ") == true && lines().last == "holdfast approve Q-1",
             "\(lines())"

@@ -194,6 +194,22 @@ import Testing
         #expect(Gates.denials(inputs).isEmpty == (isNamed || passed.contains(hindrance.gate)))
     }
 
+    /// The console offers the option as a link.
+    @Test(arguments: hindrances) func denialCarriesTheOptionThatItsReasonOffers(hindrance: Hindrance) throws {
+        var inputs = Self.open()
+        hindrance.put(&inputs)
+        let denial = try #require(Gates.denials(inputs).first)
+        #expect(denial.reason.contains("--override") == (denial.override != nil))
+        #expect(denial.reason.contains("--accept-loss") == (denial.acceptLoss != nil))
+        guard
+            let cause = denial.override.map({ Self.order([$0]) })
+                ?? denial.acceptLoss.map({ Self.order(accepting: $0) })
+        else { return }
+        var accepted = Self.open(cause)
+        hindrance.put(&accepted)
+        #expect(Gates.denials(accepted).isEmpty)
+    }
+
     @Test func theHandbookHasTheTableOfGates() throws {
         let drill = FailoverCause.switchover(Attribution(by: "holdfast", reason: "", drill: "yearly"))
         let orders =

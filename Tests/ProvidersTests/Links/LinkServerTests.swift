@@ -17,7 +17,7 @@ struct LinkServerTests {
     private final class Desk: LinkHandler {
         let incident: NIOLockedValueBox<LinkedIncident>
         let names = NIOLockedValueBox<[OperatorName?]>([])
-        let lines = NIOLockedValueBox<[String]>([])
+        let lines = NIOLockedValueBox<[LinkedIncident.Line]>([])
 
         init(reader: OperatorName? = nil) {
             incident = NIOLockedValueBox(
@@ -38,7 +38,9 @@ struct LinkServerTests {
             id == "INC-3" ? incident.withLockedValue { $0 } : nil
         }
 
-        func briefing(of id: IncidentID, on channel: ChannelID) async -> [String] { lines.withLockedValue { $0 } }
+        func briefing(of id: IncidentID, on channel: ChannelID) async -> [LinkedIncident.Line] {
+            lines.withLockedValue { $0 }
+        }
 
         func acknowledge(_ id: IncidentID, on channel: ChannelID, by name: OperatorName?) async {
             names.withLockedValue { $0.append(name) }
@@ -80,7 +82,12 @@ struct LinkServerTests {
 
     @Test func briefingStandsBehindTheLinkAsText() async throws {
         let (desk, link) = (Desk(), try #require(try Self.links().link(to: "INC-3", since: Self.began, on: "team")))
-        desk.lines.withLockedValue { $0 = ["Customers cannot use shop", "wrong: <script>", "holdfast approve Q-1"] }
+        desk.lines.withLockedValue {
+            $0 = [
+                .init("Customers cannot use shop"), .init("wrong: <script>"),
+                .init("holdfast approve Q-1", isCommand: true),
+            ]
+        }
         let page = try await Self.open(link, at: desk)
         #expect(
             page.contains("<h1>Customers cannot use shop</h1>") && page.contains("<p>wrong: &lt;script&gt;</p>"),

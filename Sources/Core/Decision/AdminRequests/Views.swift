@@ -106,6 +106,7 @@ extension AdminRequests {
                     id: $0.question.id,
                     application: $0.question.application,
                     text: $0.question.text,
+                    title: $0.question.title,
                     askedAt: $0.askedAt
                 )
             },

@@ -57,7 +57,7 @@ extension Alerting {
             incident.subject,
             incident.id,
             "\(application): \(question.text)",
-            ["answer with: holdfast approve \(question.id)"],
+            ["answer with: \(question.approval)"],
             application: application,
             to: channels(for: application)
         )

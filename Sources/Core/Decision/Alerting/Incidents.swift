@@ -124,7 +124,7 @@ extension Alerting {
     // MARK: Questions
 
     /// Asks, unless the same is asked already.
-    mutating func put(_ subject: Question.Subject, _ text: String, for state: ApplicationState) {
+    mutating func put(_ subject: Question.Subject, _ title: String, cost: String? = nil, for state: ApplicationState) {
         let application = state.plan.application
         let isAsked = cluster.questions.values.contains {
             $0.question.application == application && $0.question.subject == subject
@@ -135,11 +135,12 @@ extension Alerting {
             id: QuestionID("Q-\(cluster.questionCount + 1)"),
             application: application,
             subject: subject,
-            text: text,
+            text: cost.map { "\(title); \($0)" } ?? title,
+            title: cost == nil ? nil : title,
             incident: cluster.openIncident(about: about)?.id
         )
         record(.question(.asked(question)))
-        raise(about, "\(application): \(text)", details: ["answer with: holdfast approve \(question.id)"])
+        raise(about, "\(application): \(question.text)", details: ["answer with: \(question.approval)"])
     }
 }
 

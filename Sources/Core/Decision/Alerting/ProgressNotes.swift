@@ -30,7 +30,7 @@ extension Alerting {
         let (application, region) = (state.plan.application, state.assignment.region)
         let questions = cluster.questions.values.map(\.question)
         if let question = questions.first(where: { $0.application == application && $0.holdsUpRecovery }) {
-            return "\(application) waits for people: \(question.text) (holdfast approve \(question.id))"
+            return "\(application) waits for people: \(question.text) (\(question.approval))"
         }
         if let open = cluster.openRecovery(of: application) {
             return "\(application): \(open.id) is under way: holdfast executions show \(open.id)"

@@ -175,7 +175,7 @@ extension ControllerMachine {
         layers.monitoring.lintFacts(for: application)
     }
     package func briefed(_ pending: PendingNotification) -> Notification { layers.briefed(pending) }
-    package func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [String] {
+    package func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [LinkedIncident.Line] {
         layers.briefingBehindLink(to: id, on: channel)
     }
     package func reader(of channel: ChannelID) -> OperatorName? { layers.alerting.reader(of: channel) }

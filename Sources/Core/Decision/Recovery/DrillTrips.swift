@@ -159,7 +159,7 @@ extension Recovery {
             nil,
             "\(Notification.drillMark)\(application): \(question.text)",
             state.plan.changes(of: planned.drill).map(\.text) + [
-                "answer with: holdfast approve \(question.id), or: holdfast reject \(question.id)"
+                "answer with: \(question.approval), or: holdfast reject \(question.id)"
             ],
             to: alerting.channels(for: application)
         )
@@ -196,7 +196,7 @@ extension Recovery {
         let intent = Intent(application: planned.application, cause: .switchover(order))
         let question = cluster.questions.values.first { $0.isAbout(planned) }
         return judge(intent, state).denials.map(\.description)
-            + (question.map { ["no one has agreed yet: holdfast approve \($0.question.id)"] } ?? [])
+            + (question.map { ["no one has agreed yet: \($0.question.approval)"] } ?? [])
     }
 }
 

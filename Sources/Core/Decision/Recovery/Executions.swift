@@ -87,7 +87,7 @@ extension Recovery {
         case .perform(let request): perform(request)
         case .inspect(let request): inspect(request)
         case .stop(let key): stop(key)
-        case .ask(let question): page(about: execution, question.text, details: ["holdfast approve \(question.id)"])
+        case .ask(let question): page(about: execution, question.text, details: [question.approval])
         case .withdraw: break
         case .wakeAt(let instant): executions.wakes[execution.id] = instant
         case .alert(let alert): note(alert, about: execution)

@@ -145,8 +145,8 @@ extension Recovery {
 
     mutating func settle(_ subject: IncidentSubject, _ reason: String) { alerting.settle(subject, reason) }
 
-    mutating func put(_ subject: Question.Subject, _ text: String, for state: ApplicationState) {
-        alerting.put(subject, text, for: state)
+    mutating func put(_ subject: Question.Subject, _ title: String, cost: String? = nil, for state: ApplicationState) {
+        alerting.put(subject, title, cost: cost, for: state)
     }
 
     mutating func notifyAbout(_ header: ExecutionHeader, _ title: String, details: [String]) {

@@ -20,7 +20,7 @@ struct Rollback: Hashable, Sendable {
     /// With all options that its loss needs.
     var command: String {
         let overrides = ([.oldPrimary] + (loss == nil ? [GateOverride.unknownLoss] : [])).map(\.rawValue)
-        let acceptance = loss.flatMap { $0.loss > .zero ? " --accept-loss \($0.loss.withMargin)" : nil } ?? ""
+        let acceptance = loss.flatMap { $0.loss > .zero ? " \($0.loss.acceptLossOption)" : nil } ?? ""
         return
             "holdfast failover \(application) --to \(target) --override \(overrides.joined(separator: ","))\(acceptance) --reason …"
     }

@@ -202,10 +202,11 @@ extension Recovery {
 
     private mutating func ask(_ intent: Intent, to target: RegionID, _ state: ApplicationState) {
         guard case .scenario(let scenario, let verdict) = intent.cause else { return }
-        let cost = loss(in: target, state).map { "; at most \($0.summary) would be lost" } ?? ""
+        let cost = loss(in: target, state).map { "at most \($0.summary) would be lost" }
         put(
             .scenario(scenario, target: target),
-            "\(state.assignment.region) is \(verdict.rawValue): move to \(target) by \(scenario)?\(cost)",
+            "\(state.assignment.region) is \(verdict.rawValue): move to \(target) by \(scenario)?",
+            cost: cost,
             for: state
         )
     }

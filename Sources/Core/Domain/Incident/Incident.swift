@@ -92,6 +92,15 @@ package enum IncidentSubject: Hashable, Codable, Sendable {
 
 /// The incident as shown to someone who opens the link in a page.
 package struct LinkedIncident: Hashable, Sendable {
+    /// One line of its briefing.
+    package struct Line: Hashable, Sendable {
+        package var text: String
+        /// Whether it is a command to copy.
+        package var isCommand: Bool
+
+        package init(_ text: String, isCommand: Bool = false) { (self.text, self.isCommand) = (text, isCommand) }
+    }
+
     package var id: IncidentID
     package var title: String
     package var openedAt: Timestamp

@@ -84,19 +84,26 @@ package struct Question: Hashable, Codable, Sendable {
     package var application: ApplicationID
     package var subject: Subject
     package var text: String
+    /// The text without the loss at the time it was asked; `nil` if the text has none.
+    package var title: String?
     package var incident: IncidentID?
+
+    /// The command that answers yes.
+    package var approval: String { "holdfast approve \(id)" }
 
     package init(
         id: QuestionID,
         application: ApplicationID,
         subject: Subject,
         text: String,
+        title: String? = nil,
         incident: IncidentID?
     ) {
         self.id = id
         self.application = application
         self.subject = subject
         self.text = text
+        self.title = title
         self.incident = incident
     }
 }

@@ -169,10 +169,16 @@ package struct Denial: Hashable, Codable, Sendable, CustomStringConvertible {
     package var gate: Gate
     /// One sentence with the figures.
     package var reason: String
+    /// The `--override` that passes the gate, if the reason offers one.
+    package var override: GateOverride?
+    /// The `--accept-loss` that passes the gate, if the reason offers one.
+    package var acceptLoss: Duration?
 
-    package init(_ gate: Gate, _ reason: String) {
+    package init(_ gate: Gate, _ reason: String, override: GateOverride? = nil, acceptLoss: Duration? = nil) {
         self.gate = gate
         self.reason = reason
+        self.override = override
+        self.acceptLoss = acceptLoss
     }
 
     package var description: String { "\(gate.name): \(reason)" }

@@ -35,14 +35,18 @@ package struct Briefing: Hashable, Codable, Sendable {
     package struct Choice: Hashable, Codable, Sendable {
         /// What it does, and what that costs.
         package var text: String
+        /// The two parts of ``text``; `nil` from controllers that predate these fields.
+        package var label: String?
+        package var cost: String?
         /// `nil` where there is nothing to type, as for waiting.
         package var command: String?
         /// The writes that it would lose at most, as far as its text has that figure; `nil` from controllers that
         /// predate this field.
         package var loss: Duration?
 
-        package init(_ text: String, command: String? = nil, loss: Duration? = nil) {
-            (self.text, self.command, self.loss) = (text, command, loss)
+        package init(_ label: String, cost: String? = nil, command: String? = nil, loss: Duration? = nil) {
+            text = cost.map { "\(label): \($0)" } ?? label
+            (self.label, self.cost, self.command, self.loss) = (label, cost, command, loss)
         }
     }
 

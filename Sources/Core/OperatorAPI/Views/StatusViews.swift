@@ -205,9 +205,12 @@ package struct QuestionView: Hashable, Codable, Sendable {
     package var id: QuestionID
     package var application: ApplicationID
     package var text: String
+    /// The text without the loss at the time it was asked; `nil` if the text has none.
+    package var title: String?
     package var askedAt: Timestamp
 
-    package init(id: QuestionID, application: ApplicationID, text: String, askedAt: Timestamp) {
+    package init(id: QuestionID, application: ApplicationID, text: String, title: String? = nil, askedAt: Timestamp) {
+        self.title = title
         self.id = id
         self.application = application
         self.text = text

@@ -89,7 +89,7 @@ extension Execution {
     }
 
     private func runningText(of progress: StepProgress) -> String {
-        if let question = progress.openQuestion { return "to be approved: holdfast approve \(question.id)" }
+        if let question = progress.openQuestion { return "to be approved: \(question.approval)" }
         guard let watch = watches[progress.step.id] else { return "to be inspected" }
         let seen = watch.lastSeen.map { ": \($0)" } ?? ""
         return switch watch.mode {

@@ -38,8 +38,8 @@ struct ApplicationPage {
 
     private func decision(_ briefing: Briefing) -> HTML {
         guard let waitsFor = briefing.waitsFor else { return "" }
-        // A question's text ends with the loss at the time it was asked, but its choices show the current loss.
-        let heading = questions.first { isBriefed($0) }.map { $0.text.replacing(/\?; at most .*/, with: "?") }
+        // The choices show the current loss.
+        let heading = questions.first { isBriefed($0) }.map { $0.title ?? $0.text }
         let mark = briefing.need == .patience ? Mark.go : Mark.ask
         // The CLI prints its recommendation last; the console shows it first.
         let advised = briefing.choices.filter { $0.command == briefing.next.command }
@@ -54,12 +54,11 @@ struct ApplicationPage {
 
     /// A choice that continues the plan takes one click. Any other goes through a confirmation page and needs a reason.
     private func choice(_ choice: Briefing.Choice, in briefing: Briefing) -> HTML {
-        let parts = choice.text.split(separator: ": ", maxSplits: 1).map(String.init)
-        let label = parts.first ?? ""
+        let label = choice.label ?? choice.text
         let beginsWithName = application.regions.contains { label.hasPrefix("\($0.region) ") }
         let description: HTML = """
             <p><b>\(text: beginsWithName ? label : label.asSentence)</b>\
-            \(text: parts.dropFirst().map { ": \($0)" }.joined()).</p>
+            \(text: choice.cost.map { ": \($0)" } ?? "").</p>
             """
         guard let command = choice.command, let action = try? view.action(command) else {
             return #"<div class="choice">\#(description)</div>"#

@@ -80,11 +80,10 @@ struct ConfirmationPage {
             #"<li class="wait strong">\#(text: one)</li>"#
         }
         // Offer no overrides for a move that would still be denied.
-        let options = run.denials.map(Self.acceptance)
-        let ways = (options.contains(nil) ? [] : options).compactMap(\.self).unique.map { option -> HTML in
-            let meaning = GateOverride(rawValue: String(option.drop { $0 != " " }.dropFirst()))?.meaning
-            let label = "Look again, accepting that \(meaning ?? "these writes are lost")"
-            return "<li>\(view.confirmationLink(label, "\(action.text) \(option)", isButton: false))</li>"
+        let acceptances = run.denials.map(Acceptance.init)
+        let ways = (acceptances.contains(nil) ? [] : acceptances).compactMap(\.self).unique.map { one -> HTML in
+            let label = "Look again, accepting that \(one.meaning)"
+            return "<li>\(view.confirmationLink(label, "\(action.text) \(one.option)", isButton: false))</li>"
         }
         let verdict =
             !run.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it can go" : "it can go, but read this"
@@ -93,10 +92,21 @@ struct ConfirmationPage {
             <ul class="plain">\(each: lines + warnings + ways)</ul></section>
             """
     }
+}
 
-    /// The override option that the denial itself names. The console offers no others.
-    private static func acceptance(of denial: Denial) -> String? {
-        denial.reason.firstMatch(of: /--(override|accept-loss) [a-z0-9-]+/).map { String($0.0) }
+/// The option that a denial itself offers. The console offers no others.
+private struct Acceptance: Hashable {
+    let option: String
+    let meaning: String
+
+    init?(of denial: Denial) {
+        if let override = denial.override {
+            (option, meaning) = ("--override \(override.rawValue)", override.meaning)
+        } else if let loss = denial.acceptLoss {
+            (option, meaning) = ("--accept-loss \(loss.text)", "these writes are lost")
+        } else {
+            return nil
+        }
     }
 }
 

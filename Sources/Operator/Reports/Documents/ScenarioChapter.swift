@@ -46,23 +46,23 @@ struct ScenarioChapter {
     }
 
     private var manualStart: Document.Prose? {
-        guard let command else { return nil }
+        guard let (command, hasDryRun) = command else { return nil }
         return ["To start it yourself: ", .code("\(command) --reason \"…\""), "."]
-            + (command.hasPrefix("holdfast drill") ? [] : [" Add ", .code("--dry-run"), " to look first."])
+            + (hasDryRun ? [" Add ", .code("--dry-run"), " to look first."] : [])
     }
 
     /// `nil` where no command runs these steps.
-    private var command: String? {
+    private var command: (text: String, hasDryRun: Bool)? {
         let (application, attribution) = (plan.application, Attribution(by: "", reason: ""))
-        guard scenario.movesRegion else { return "holdfast run \(application) \(scenario.id)" }
+        guard scenario.movesRegion else { return ("holdfast run \(application) \(scenario.id)", true) }
         let moves: [(String, FailoverCause)] = [
             ("failover", .failover(attribution)), ("switchover", .switchover(attribution)),
             ("failback", .failback(attribution)),
         ]
         let move = moves.first { plan.movingScenario(for: $0.1)?.runbook == scenario.runbook }
         let drill = plan.drills.first { $0.scenario == scenario.id }
-        return move.map { "holdfast \($0.0) \(application)" }
-            ?? drill.map { "holdfast drill run \(application) \($0.id)" }
+        return move.map { ("holdfast \($0.0) \(application)", true) }
+            ?? drill.map { ("holdfast drill run \(application) \($0.id)", false) }
     }
 
     private var duration: String {

@@ -13,21 +13,22 @@ extension AdminRequests {
             on: pending.channel.id
         )
         page.title = Self.title(page.title, builders)
-        page.details = Self.details(page.details, about: incident?.subject, builders, at: now.wall).map {
+        page.details = details(page.details, about: incident?.subject, builders).map {
             $0.withReason(page.incident)
         }
         return page
     }
 
     /// The content behind the link in a page: the title, and the lines below it.
-    func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [String] {
+    func briefingBehindLink(to id: IncidentID, on channel: ChannelID) -> [LinkedIncident.Line] {
         guard let incident = cluster.incidents[id], incident.resolvedAt == nil else { return [] }
         let builders = builders(of: incident.applications, on: channel)
         let own =
             (incident.subject.isLossOfService ? [] : [incident.cause].compactMap(\.self))
             + incident.subject.lastLines(of: id)
-        return [Self.title(incident.headline, builders)]
-            + Self.details(own, about: incident.subject, builders, at: now.wall)
+        let lines = [Self.title(incident.headline, builders)] + details(own, about: incident.subject, builders)
+        let commands = Set(builders.flatMap { $0.briefing.choices.compactMap(\.command) } + lines.suffix(1))
+        return lines.map { LinkedIncident.Line($0, isCommand: commands.contains($0)) }
     }
 
     /// For the applications that use the channel. An empty list means all applications.
@@ -48,42 +49,38 @@ extension AdminRequests {
         return "\(drill)\(worst.service.words(about: worst.applications.names)): \(rest)"
     }
 
-    private static func details(
-        _ lines: [String],
-        about subject: IncidentSubject?,
-        _ builders: [BriefingBuilder],
-        at now: Timestamp
-    ) -> [String] {
+    private func details(_ lines: [String], about subject: IncidentSubject?, _ builders: [BriefingBuilder]) -> [String]
+    {
         let (body, ending) = (
             Array(lines.dropLast(Briefing.Next.lineCount)), Array(lines.suffix(Briefing.Next.lineCount))
         )
         let isOutage = subject?.isLossOfService == true
         let concerned = builders.filter { isOutage || $0.service == .notServed }
         guard builders.count == 1, let builder = builders.first else {
-            return concerned.isEmpty ? lines : body.atMost(maxDetailLines) + overview(of: concerned.map(\.briefing))
+            return concerned.isEmpty
+                ? lines : body.atMost(Self.maxDetailLines) + Self.overview(of: concerned.map(\.briefing))
         }
         guard !concerned.isEmpty else {
             let causes = subject?.isAboutStandbys == true ? builder.faultsOfStandbys : []
             return body + causes.filter { cause in !body.contains { cause.hasSuffix($0) } } + ending
         }
         var briefing = builder.briefing
-        let commands = briefing.choices.compactMap(\.command).map(\.withoutReason)
-        let facts = body.filter { line in !commands.contains(where: line.withoutReason.hasSuffix) }
+        let commands = briefing.choices.compactMap(\.command)
+        let facts = body.filter { line in !commands.contains(where: line.withReason(builder.outage).hasSuffix) }
         // A page that asks something else must not end with the answer to the application's question.
-        if let answer = facts.lazy.compactMap({ line in
-            line.firstRange(of: "holdfast approve ").map { line[$0.lowerBound...] }
-        }).first {
-            return body.filter { !$0.hasSuffix(answer) } + Briefing.Next("to say yes", String(answer)).lines
+        let approvals = cluster.questions.values.map(\.question.approval)
+        if let approval = facts.lazy.compactMap({ approvals.first(where: $0.hasSuffix) }).first {
+            return body.filter { !$0.hasSuffix(approval) } + Briefing.Next("to say yes", approval).lines
         }
         // The page's own lines stay, as far as they say more.
         let causes = briefing.wrong.filter { cause in !facts.contains { $0 != cause && $0.hasPrefix(cause) } }
         let known = causes + builder.reassurances
         briefing.wrong =
             causes
-            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(maxDetailLines).map {
+            + facts.filter { fact in !known.contains { $0.hasSuffix(fact) } }.atMost(Self.maxDetailLines).map {
                 $0.withReason(builder.outage)
             }
-        return briefing.rows(at: now).map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
+        return briefing.rows(at: now.wall).map { $0.label.isEmpty ? $0.text : "\($0.label): \($0.text)" }
             + briefing.next.lines
     }
 
@@ -109,11 +106,5 @@ extension IncidentSubject {
         case .exposure, .check, .obstacles: true
         case _: false
         }
-    }
-}
-
-extension String {
-    fileprivate var withoutReason: String {
-        firstRange(of: " --reason ").map { String(self[..<$0.lowerBound]) } ?? self
     }
 }

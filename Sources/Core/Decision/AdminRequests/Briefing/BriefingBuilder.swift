@@ -76,7 +76,8 @@ struct BriefingBuilder {
         briefing.waitsFor = "your decision: nothing happens by itself"
         briefing.choices = state.plan.regions.filter { $0.role != .witness }.map {
             Briefing.Choice(
-                "\($0.id) has the newest data: it takes writes from now on",
+                "\($0.id) has the newest data",
+                cost: "it takes writes from now on",
                 command: "holdfast declare \(application) --active \($0.id) --reason …"
             )
         }
@@ -103,12 +104,12 @@ struct BriefingBuilder {
         let drill = cluster.openDrill(of: application)?.id
         for question in questions.sorted(by: { $0.id < $1.id }) {
             guard let (yes, no, loss) = sides(of: question, besides: drill) else { continue }
-            let approval = "holdfast approve \(question.id)"
+            let approval = question.approval
             var briefing = make(.action, "it waits for your answer", next: Briefing.Next("to say yes", approval))
             briefing.waitsFor = "your answer: \(question.text)"
             briefing.choices = [
-                Briefing.Choice("no: \(no)", command: "holdfast reject \(question.id) --reason …"),
-                Briefing.Choice("yes: \(yes)", command: approval, loss: loss),
+                Briefing.Choice("no", cost: no, command: "holdfast reject \(question.id) --reason …"),
+                Briefing.Choice("yes", cost: yes, command: approval, loss: loss),
             ]
             return briefing
         }
@@ -161,14 +162,17 @@ struct BriefingBuilder {
         briefing.waitsFor = "your decision: nothing happens by itself"
         briefing.choices =
             (halt.mayTryAgain
-                ? [Briefing.Choice("retry: the step runs again, and the rest after it\(then)", command: retry)] : [])
+                ? [Briefing.Choice("retry", cost: "the step runs again, and the rest after it\(then)", command: retry)]
+                : [])
             + [
                 Briefing.Choice(
-                    "skip: \(cost(ofSkipping: halt.step, in: header))\(then)",
+                    "skip",
+                    cost: "\(cost(ofSkipping: halt.step, in: header))\(then)",
                     command: "holdfast executions skip \(id) \(step) --reason …"
                 ),
                 Briefing.Choice(
-                    "abort: \(cost(ofAborting: header))",
+                    "abort",
+                    cost: cost(ofAborting: header),
                     command: "holdfast executions abort \(id) --reason …"
                 ),
             ]
@@ -328,8 +332,8 @@ struct BriefingBuilder {
         var briefing = briefing
         briefing.next.command = briefing.next.command.withReason(outage)
         briefing.wrong = briefing.wrong.map { $0.withReason(outage) }
-        briefing.choices = briefing.choices.map {
-            Briefing.Choice($0.text, command: $0.command?.withReason(outage), loss: $0.loss)
+        for index in briefing.choices.indices {
+            briefing.choices[index].command = briefing.choices[index].command?.withReason(outage)
         }
         return briefing
     }

@@ -32,22 +32,20 @@ extension BriefingBuilder {
         }
         let gates = denials.map(\.gate)
         var going: Briefing.Next
-        var text = cost(ofMovingTo: target)
+        var move = choice(ofMovingTo: target)
         if gates.contains(.freeze) {
             // A failover by a scenario passes more gates than one by an operator.
             let movesThen = isHeld && recovery.moves.denials(of: state).map(\.gate) == [.freeze]
             going = unfreezing(movesThen ? "and let it move to \(target)" : "before anything can move")
-            if !movesThen { text = "end the freeze, and look again; then you can \(text)" }
+            if !movesThen { move = choice(ofMovingTo: target, after: "end the freeze, and look again; then you can ") }
         } else {
             let options =
                 (targets.count > 1 ? ["--to \(target)"] : []) + (gates.isEmpty ? [] : [acceptance(in: target)])
             let displayText = ["holdfast failover \(application)"] + options + ["--reason …"]
             going = Briefing.Next("to go on in \(target)", displayText.joined(separator: " "))
         }
-        briefing.choices = [
-            waiting,
-            Briefing.Choice(text, command: going.command, loss: recovery.loss(in: target, state)?.loss),
-        ]
+        move.command = going.command
+        briefing.choices = [waiting, move]
         // A wrong failover is worse than a late one: operators should check first if customers may be served, or any
         // amount may be lost.
         if gates == [.dataLoss], recovery.loss(in: target, state) == nil {
@@ -60,7 +58,7 @@ extension BriefingBuilder {
     }
 
     var waiting: Briefing.Choice {
-        Briefing.Choice("repair \(active), or wait for it: nothing is lost, and the trouble lasts until then")
+        Briefing.Choice("repair \(active), or wait for it", cost: "nothing is lost, and the trouble lasts until then")
     }
 
     private func losesLess(_ rollback: Rollback, than standby: RegionID) -> Bool {
@@ -74,7 +72,7 @@ extension BriefingBuilder {
     }
 
     private func acceptance(in target: RegionID) -> String {
-        recovery.loss(in: target, state).map { "--accept-loss \($0.loss.withMargin)" }
+        recovery.loss(in: target, state).map { $0.loss.acceptLossOption }
             ?? "--override \(GateOverride.unknownLoss.rawValue)"
     }
 
@@ -108,7 +106,7 @@ extension BriefingBuilder {
 
     // MARK: Costs
 
-    private func cost(ofMovingTo target: RegionID) -> String {
+    private func choice(ofMovingTo target: RegionID, after preface: String = "") -> Briefing.Choice {
         let time = recovery.alerting.measuredRunbook(of: state.plan).map {
             "customers are served in about \($0.roundedUp.text)"
         }
@@ -121,14 +119,19 @@ extension BriefingBuilder {
         let costs = [time, loss].compactMap(\.self).joined(separator: ", and ")
         let others = monitoring.otherStandbys(than: target, of: state).filter { $0.isAhead || $0.isSynchronous }
         let warnings = others.map { "; \($0.summary(beside: target))" }.joined()
-        return "go on in \(target)\(costs.isEmpty ? "" : ": \(costs)")\(warnings)"
+        let label = "\(preface)go on in \(target)"
+        return Briefing.Choice(
+            costs.isEmpty ? label + warnings : label,
+            cost: costs.isEmpty ? nil : costs + warnings,
+            loss: recovery.loss(in: target, state)?.loss
+        )
     }
 
     /// What yes and no do; `nil` for a question that no recovery waits for.
     func sides(of question: Question, besides drill: ExecutionID?) -> (yes: String, no: String, loss: Duration?)? {
         switch question.subject {
         case .scenario(let scenario, let target):
-            let yes = target == active ? "\(scenario) runs in \(active)" : cost(ofMovingTo: target)
+            let yes = target == active ? "\(scenario) runs in \(active)" : choice(ofMovingTo: target).text
             let loss = target == active ? nil : recovery.loss(in: target, state)?.loss
             return (yes, "nothing is lost, and the trouble lasts until \(active) is repaired", loss)
         case .step(let execution, let step):

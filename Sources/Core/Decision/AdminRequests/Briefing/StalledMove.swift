@@ -35,7 +35,8 @@ extension BriefingBuilder {
 
     private func choice(of rollback: Rollback) -> Briefing.Choice {
         Briefing.Choice(
-            "roll back to \(rollback.target): its database takes writes again, and \(rollback.risk)",
+            "roll back to \(rollback.target)",
+            cost: "its database takes writes again, and \(rollback.risk)",
             command: rollback.command,
             loss: rollback.loss?.loss
         )

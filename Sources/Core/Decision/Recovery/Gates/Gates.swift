@@ -69,22 +69,21 @@ package struct TargetState: Hashable, Sendable {
 package enum Gates {
     /// All present reasons against the move; empty when it may begin.
     package static func denials(_ inputs: GateInputs) -> [Denial] {
-        Denial.Gate.allCases.compactMap { gate in
-            reason(gate, inputs).map { Denial(gate, $0) }
-        }
+        Denial.Gate.allCases.compactMap { denial(by: $0, inputs) }
     }
 
-    private static func reason(_ gate: Denial.Gate, _ inputs: GateInputs) -> String? {
-        switch gate {
-        case .restored: inputs.hold
-        case .freeze: inputs.freeze.map { "frozen by \($0.by): \($0.reason)" }
-        case .plan: inputs.planDefect
-        case .mode: inputs.modeDenial
-        case .coolDown: inputs.coolDownDenial
-        case .otherExecution: inputs.otherExecution
-        case .simultaneousFailovers: inputs.capDenial
-        case .targetHealth: inputs.targetHealthDenial
-        case .targetHealthier: inputs.targetHealthierDenial
+    private static func denial(by gate: Denial.Gate, _ inputs: GateInputs) -> Denial? {
+        func denial(_ reason: String?) -> Denial? { reason.map { Denial(gate, $0) } }
+        return switch gate {
+        case .restored: denial(inputs.hold)
+        case .freeze: denial(inputs.freeze.map { "frozen by \($0.by): \($0.reason)" })
+        case .plan: denial(inputs.planDefect)
+        case .mode: denial(inputs.modeDenial)
+        case .coolDown: denial(inputs.coolDownDenial)
+        case .otherExecution: denial(inputs.otherExecution)
+        case .simultaneousFailovers: denial(inputs.capDenial)
+        case .targetHealth: denial(inputs.targetHealthDenial)
+        case .targetHealthier: denial(inputs.targetHealthierDenial)
         case .dataLoss: inputs.confirmedLossDenial ?? inputs.lossDenial
         case .readiness: inputs.readinessDenial
         }
@@ -160,40 +159,38 @@ extension GateInputs {
     }
 
     /// Synchronous replication promises that no confirmed write is lost, whatever the objective allows.
-    fileprivate var confirmedLossDenial: String? {
+    fileprivate var confirmedLossDenial: Denial? {
         guard let otherStandby, !cause.accepts(loss) else { return nil }
         let cost = loss.map { "would lose \($0.summary)" } ?? "the loss is unknown"
         let option =
-            loss.map { "--accept-loss \($0.loss.withMargin)" } ?? "--override \(GateOverride.unknownLoss.rawValue)"
-        return "\(otherStandby.summary(beside: target.region)); \(cost) (to accept it: \(option))"
+            loss.map { $0.loss.acceptLossOption } ?? "--override \(GateOverride.unknownLoss.rawValue)"
+        let reason = "\(otherStandby.summary(beside: target.region)); \(cost) (to accept it: \(option))"
+        return Denial(.dataLoss, reason, override: loss == nil ? .unknownLoss : nil, acceptLoss: loss?.loss.withMargin)
     }
 
-    fileprivate var lossDenial: String? {
+    fileprivate var lossDenial: Denial? {
         guard let objective = recoveryPoint else { return nil }
         guard let loss else { return unknownLossDenial }
         let accepted = max(objective, cause.order?.acceptedLoss ?? .zero)
         guard loss.loss > accepted, !isPlanted(.lossIsIgnored) else { return nil }
-        return
-            "would lose \(loss.summary); the objective is \(objective.text) (to accept it: --accept-loss \(loss.loss.withMargin))"
+        let reason =
+            "would lose \(loss.summary); the objective is \(objective.text) (to accept it: \(loss.loss.acceptLossOption))"
+        return Denial(.dataLoss, reason, acceptLoss: loss.loss.withMargin)
     }
 
     /// Without a gauge the loss is never known, and lint warns of that. A silent gauge does not mean that nothing is lost.
-    private var unknownLossDenial: String? {
+    private var unknownLossDenial: Denial? {
         guard !gauges.isEmpty, !overrides(.unknownLoss) else { return nil }
         let names = gauges.map(\.rawValue).joined(separator: ", ")
-        let remedy =
-            target.databasesWithoutSource.isEmpty || isRollback
-            ? "accept it with --override \(GateOverride.unknownLoss.rawValue)" : "first do what readiness asks for"
-        if let warning = target.lagWarning {
-            return "the loss is unknown, and \(target.region) warns: \(warning) (\(remedy))"
-        }
-        return """
-            the loss is unknown: check \(names) has not reported how far \(target.region) is behind; just after a start, ask again in a \
-            moment (\(remedy))
-            """
+        let override: GateOverride? = target.databasesWithoutSource.isEmpty || isRollback ? .unknownLoss : nil
+        let remedy = override.map { "accept it with --override \($0.rawValue)" } ?? "first do what readiness asks for"
+        let reason =
+            target.lagWarning.map { "the loss is unknown, and \(target.region) warns: \($0)" }
+            ?? "the loss is unknown: check \(names) has not reported how far \(target.region) is behind; just after a start, ask again in a moment"
+        return Denial(.dataLoss, "\(reason) (\(remedy))", override: override)
     }
 
-    private var oldPrimaryDenial: String {
+    private var oldPrimaryReason: String {
         let subject = "database \(target.databasesWithoutSource.joined(separator: ", ")) of \(target.region)"
         if let rollback, isSourceLost {
             return "\(subject) follows no other server, and \(source) is lost; \(rollback.offer)"
@@ -211,15 +208,18 @@ extension GateInputs {
             """
     }
 
-    fileprivate var readinessDenial: String? {
-        guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else { return oldPrimaryDenial }
+    fileprivate var readinessDenial: Denial? {
+        guard target.databasesWithoutSource.isEmpty || overrides(.oldPrimary) else {
+            return Denial(.readiness, oldPrimaryReason, override: rollback == nil ? nil : .oldPrimary)
+        }
         guard !overrides(.readiness) else { return nil }
         // Reported first, because the same override would also bypass the denials below.
         if let fenceGap {
-            return """
+            let reason = """
                 the fence of \(source) has a gap, so both regions could take writes (\(fenceGap.summary)); once its database or those \
                 clients are stopped: --override \(GateOverride.readiness.rawValue)
                 """
+            return Denial(.readiness, reason, override: .readiness)
         }
         guard !isRollback else { return nil }
         let failing = target.failingChecks.map(\.rawValue).joined(separator: ", ")
@@ -230,21 +230,24 @@ extension GateInputs {
             let cause = target.pagesNeverUp.first.map {
                 "; the database is fenced in a standby: if the page of \($0) asks it, give the check one that does not, or only_active: true"
             }
-            return "checks of \(target.region) are down: \(failing)\(recoveryHint)\(cause ?? "") (\(remedy))"
+            let reason = "checks of \(target.region) are down: \(failing)\(recoveryHint)\(cause ?? "") (\(remedy))"
+            return Denial(.readiness, reason, override: .readiness)
         }
-        guard unfenceableDatabases.isEmpty else {
-            if let sourceVerdict, [.failed, .unreachable].contains(sourceVerdict) {
-                return """
-                    \(source) is \(sourceVerdict.rawValue), so a planned move cannot fence its database; \
-                    run holdfast failover \(application) --reason …
-                    """
-            }
+        return unfenceableReason.map { Denial(.readiness, $0) }
+    }
+
+    private var unfenceableReason: String? {
+        guard !unfenceableDatabases.isEmpty else { return nil }
+        if let sourceVerdict, [.failed, .unreachable].contains(sourceVerdict) {
             return """
-                database \(unfenceableDatabases.joined(separator: ", ")) of \(source) does not seem to take writes, and the move would \
-                fence no other database; if another server took its place, swap their names in the agents' files first
+                \(source) is \(sourceVerdict.rawValue), so a planned move cannot fence its database; \
+                run holdfast failover \(application) --reason …
                 """
         }
-        return nil
+        return """
+            database \(unfenceableDatabases.joined(separator: ", ")) of \(source) does not seem to take writes, and the move would \
+            fence no other database; if another server took its place, swap their names in the agents' files first
+            """
     }
 }
 
@@ -277,5 +280,8 @@ extension OtherStandby {
 extension Duration {
     /// In whole minutes, with a margin for the time it takes to run the command: the loss grows while a region is
     /// silent.
-    var withMargin: String { "\(wholeMilliseconds / 30_000 + 1)m" }
+    var withMargin: Duration { .seconds((wholeMilliseconds / 30_000 + 1) * 60) }
+
+    /// The option that accepts this loss.
+    var acceptLossOption: String { "--accept-loss \(withMargin.components.seconds / 60)m" }
 }
