@@ -24,6 +24,13 @@ import Testing
         #expect(DNSProviderKind.allCases.allSatisfy { $0.entry.isFenced })
     }
 
+    /// The plan document must show how to recover without a controller.
+    @Test func everyBuiltinAgentStepHasASummaryAndAManualCommand() {
+        for step in AgentStep.allCases where step != .hook {
+            #expect(step.entry.summary != nil && step.entry.agentArguments != nil, "\(step.name)")
+        }
+    }
+
     static let samples: [(ParameterType, Parameter, Bool)] = [
         (.text, "x", true), (.text, 5, true), (.text, ["x"], false),
         (.url, "https://example.com/a?b=c", true), (.url, "http://192.0.2.1:8080", true),

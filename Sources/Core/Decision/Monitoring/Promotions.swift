@@ -35,12 +35,8 @@ extension [Step] {
 
 extension Step {
     fileprivate var mayUseTarget: Bool {
-        if action.controllerStep == .httpVerify { return true }
-        switch action.agentStep {
-        case .hook?, .service?:
-            let place = action.with["region"]?.scalarText.flatMap { try? Template($0) }
-            return place?.onlyPath != .region(.source)
-        case .database?, .backupTest?, .parameterSet?, nil: return false
-        }
+        guard action.uses.kind?.entry.mayUseFencedPorts == true else { return false }
+        let region = action.with["region"]?.scalarText.flatMap { try? Template($0) }
+        return region?.onlyPath != .region(.source)
     }
 }

@@ -148,7 +148,10 @@ extension AgentStep {
         // An agent refuses a request under a term or epoch lower than the highest it has seen.
         isFenced: true,
         // Only the author of a command knows whether it may run twice.
-        isSafeToRepeat: false
+        isSafeToRepeat: false,
+        preparation: .inTarget,
+        mayUseFencedPorts: true,
+        summary: { "Runs the script \($0["hook"]) in \($0["region"])." }
     )
 
     private static let backupTestEntry = CatalogEntry(
@@ -164,7 +167,10 @@ extension AgentStep {
         // All data must be copied, and days of WAL may have to be replayed.
         defaultTimeout: .seconds(6 * 3600),
         // It only changes its own copy.
-        isSafeToRepeat: true
+        isSafeToRepeat: true,
+        preparation: .anywhere,
+        summary: { "Restores the backups \($0["backup"]) on a scratch server in \($0["region"]), and tests them." },
+        agentArguments: { ["backup", "test", $0["backup"]] + $0.option("--query", forEachOf: "queries") }
     )
 
     private static let parameterSetEntry = CatalogEntry(
@@ -179,6 +185,15 @@ extension AgentStep {
         actsOutside: true,
         isFenced: true,
         // The same value again changes nothing.
-        isSafeToRepeat: true
+        isSafeToRepeat: true,
+        preparation: .inTarget,
+        summary: { "Sets \($0["parameter"]) in \($0["region"]) to \($0["value"])." },
+        agentArguments: { ["parameter", "set", $0["parameter"], $0["value"]] },
+        lastingChange: {
+            LastingChange(
+                what: "sets \($0["parameter"])",
+                undoing: "to undo that: holdfast-agent parameter set \($0["parameter"]) VALUE"
+            )
+        }
     )
 }

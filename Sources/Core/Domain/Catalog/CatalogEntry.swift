@@ -53,8 +53,18 @@ extension Use: Codable {
     }
 }
 
-/// The description, parameters and outputs of one kind of step, check, DNS provider or channel.
-package struct CatalogEntry: Hashable, Sendable {
+/// All that other code knows about one kind of step, check, DNS provider or channel.
+package struct CatalogEntry: Sendable {
+    /// A fact that depends on the parameters of the step.
+    package typealias PerStep<Fact> = @Sendable (StepArguments) -> Fact
+
+    /// Where a step may run before a planned move begins, because it leaves the active region as it is.
+    package enum Preparation: Hashable, Sendable {
+        case never
+        case inTarget
+        case anywhere
+    }
+
     /// Where the names of its outputs come from.
     package enum Outputs: Hashable, Sendable {
         case none
@@ -79,6 +89,18 @@ package struct CatalogEntry: Hashable, Sendable {
     /// Whether a step with an unknown outcome may be retried without an operator's review, because a late first attempt
     /// is harmless alongside the second.
     package var isSafeToRepeat: Bool
+    package var preparation: Preparation
+    /// Whether it may connect to the application or its database, and so need a port that a fence closes.
+    package var mayUseFencedPorts: Bool
+    /// What agent.yaml must say about its resource, as a clause: `as a bucket of S3`.
+    package var requirement: String?
+    package var permissions: [AWSPermission]
+    /// What one step does, in a sentence; `nil` where ``meaning`` says it all.
+    package var summary: PerStep<String>?
+    /// The arguments with which `holdfast-agent` does the same without a controller.
+    package var agentArguments: PerStep<[String]>?
+    /// What stays changed after the runbook. ``LastingChange/what`` follows the name of the step.
+    package var lastingChange: PerStep<LastingChange>?
 
     package init(
         meaning: String,
@@ -89,7 +111,14 @@ package struct CatalogEntry: Hashable, Sendable {
         isFenced: Bool = false,
         defaultTimeout: Duration = .seconds(60),
         needsFence: Bool = false,
-        isSafeToRepeat: Bool = false
+        isSafeToRepeat: Bool = false,
+        preparation: Preparation = .never,
+        mayUseFencedPorts: Bool = false,
+        requirement: String? = nil,
+        permissions: [AWSPermission] = [],
+        summary: PerStep<String>? = nil,
+        agentArguments: PerStep<[String]>? = nil,
+        lastingChange: PerStep<LastingChange>? = nil
     ) {
         self.meaning = meaning
         self.parameters = parameters
@@ -100,6 +129,13 @@ package struct CatalogEntry: Hashable, Sendable {
         self.defaultTimeout = defaultTimeout
         self.needsFence = needsFence
         self.isSafeToRepeat = isSafeToRepeat
+        self.preparation = preparation
+        self.mayUseFencedPorts = mayUseFencedPorts
+        self.requirement = requirement
+        self.permissions = permissions
+        self.summary = summary
+        self.agentArguments = agentArguments
+        self.lastingChange = lastingChange
     }
 
     package func parameter(_ name: String) -> ParameterDescription? { parameters.first { $0.name == name } }

@@ -7,7 +7,8 @@ extension CheckKind {
                 .required("distribution", .text, "its id, such as EDFDVBD6EXAMPLE"),
                 .optional("alias", .domain, "a name that it must answer to"),
                 .optional("spare_for", .domain, "a name that it must be able to take over: AWS demands a TXT record"),
-            ] + ParameterDescription.ofAWS
+            ] + ParameterDescription.ofAWS,
+            permissions: [AWSPermission("cloudfront", ["GetDistribution"], on: .distribution)]
         ),
         findsItsRegion: true,
         every: .seconds(60),
@@ -18,7 +19,8 @@ extension CheckKind {
         entry: CatalogEntry(
             meaning:
                 "Tells Amazon CloudWatch whether the region is active; a plan with steered records gets it by itself.",
-            parameters: ParameterDescription.ofAWS
+            parameters: ParameterDescription.ofAWS,
+            permissions: [AWSPermission("cloudwatch", ["PutMetricData"], on: .holdfastMetrics)]
         ),
         findsItsRegion: true,
         // Route 53 evaluates whole minutes, and each request is billed.
@@ -36,7 +38,9 @@ extension CheckKind {
                     .number(0...100),
                     "fails if more of the objects were overwritten since, in percent; default: any may be"
                 ),
-            ]
+            ],
+            permissions: .readingBucketSettings + [AWSPermission("s3", ["GetObject"], on: .objects)]
+                + .onManifest("GetObject")
         ),
         subject: .service,
         // A million objects are a thousand requests.
@@ -49,7 +53,8 @@ extension CheckKind {
             meaning: "Asks Amazon CloudWatch for an alarm, and fails while it is on.",
             parameters: [
                 .required("alarm", .text, "its name; metric alarms and composite alarms will do")
-            ] + ParameterDescription.ofCloudWatch
+            ] + ParameterDescription.ofCloudWatch,
+            permissions: [AWSPermission("cloudwatch", ["DescribeAlarms"], on: .any)]
         ),
         findsItsRegion: true,
         // Alarms change every ten seconds at most.
@@ -74,7 +79,8 @@ extension CheckKind {
                 .optional("below", .decimal, "fails if the value is lower"),
                 .optional("no_data", .choice(["passes", "fails"]), "what it means; default: the check has not run"),
             ] + ParameterDescription.ofCloudWatch,
-            alternatives: [["above"], ["below"]]
+            alternatives: [["above"], ["below"]],
+            permissions: [AWSPermission("cloudwatch", ["GetMetricStatistics"], on: .any)]
         ),
         findsItsRegion: true,
         // Each request is billed.
@@ -90,7 +96,8 @@ extension CheckKind {
                 .required("pattern", .text, "what to look for, as CloudWatch Logs writes filters, such as ERROR"),
                 .optional("within", .duration, "how far back; default: 5m"),
                 .optional("above", .number(0...10_000), "fails if there are more; default: 0"),
-            ] + ParameterDescription.ofCloudWatch
+            ] + ParameterDescription.ofCloudWatch,
+            permissions: [AWSPermission("logs", ["FilterLogEvents"], on: .logGroup)]
         ),
         findsItsRegion: true,
         // An account is rate-limited to a few requests per second.

@@ -59,14 +59,10 @@ package enum CheckKind: String, Kind {
     package var readsReplication: Bool { looksAtDatabase && measure == .replicationLag }
 
     /// Whether it queries an AWS service, which does not show whether customers can reach a region.
-    package var asksAWS: Bool {
-        switch self {
-        case .cloudWatchAlarm, .cloudWatchMetric, .cloudWatchLogs, .cloudFront, .manifest, .bucket, .cloudFormation,
-            .steering:
-            true
-        case .http, .tcp, .dns, .hook, .postgres, .postgresReplication, .backup, .parameter: false
-        }
-    }
+    package var asksAWS: Bool { !entry.permissions.isEmpty }
+
+    /// Where a check with these parameters connects to; `nil` for kinds that name no port, and for invalid parameters.
+    package func endpoint(_ parameters: Parameters) -> (host: String, port: UInt16)? { traits.endpoint(parameters) }
 
     /// Whether it is specific to its subject region even though no parameter names that region.
     package var findsItsRegion: Bool { traits.subject != nil || traits.findsItsRegion }
@@ -101,13 +97,15 @@ extension CheckKind {
         var findsItsRegion = false
         var every = Duration.seconds(1)
         var timeout = Duration.seconds(2)
+        var endpoint: @Sendable (Parameters) -> (host: String, port: UInt16)? = { _ in nil }
     }
 
     private static let httpTraits = Traits(
         entry: CatalogEntry(
             meaning: "Requests a URL and checks the response.",
             parameters: [.required("url", .url, "the URL to request")] + ParameterDescription.ofWebResponse
-        )
+        ),
+        endpoint: { $0["url"]?.scalarText.flatMap { WebAddress($0) }.map { ($0.host, $0.port) } }
     )
 
     private static let tcpTraits = Traits(
@@ -124,7 +122,14 @@ extension CheckKind {
                 ),
             ],
             alternatives: [["host", "port"], ["address"]]
-        )
+        ),
+        endpoint: { parameters in
+            if let address = parameters["address"]?.scalarText.flatMap({ HostAndPort($0) }) {
+                return address.port.map { (address.host, $0) }
+            }
+            guard let host = parameters["host"]?.scalarText else { return nil }
+            return parameters["port"]?.scalarText.flatMap { UInt16($0) }.map { (host, $0) }
+        }
     )
 
     private static let dnsTraits = Traits(
@@ -230,7 +235,8 @@ extension CheckKind {
             parameters: [
                 .required("service", .agents(.service), "its name in agent.yaml"),
                 .optional("replicated", .flag, "true: also fails if no rule copies its objects to another bucket"),
-            ]
+            ],
+            permissions: .readingBucketSettings
         ),
         subject: .service,
         every: .seconds(3600),
@@ -250,7 +256,8 @@ extension CheckKind {
     private static let cloudFormationTraits = Traits(
         entry: CatalogEntry(
             meaning: "Fails if a stack of AWS CloudFormation is not what its template in a git repository says.",
-            parameters: [.required("service", .agents(.service), "its name in agent.yaml")]
+            parameters: [.required("service", .agents(.service), "its name in agent.yaml")],
+            permissions: .readingStack
         ),
         subject: .service,
         every: .seconds(3600),

@@ -23,7 +23,8 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
         needsFence: true,
         // The change is conditional on the current state (safety contract, 3.4), so only the first of two identical
         // changes takes effect.
-        isSafeToRepeat: true
+        isSafeToRepeat: true,
+        summary: { "Leads \($0.recordNames.joined(separator: ", ")) to \($0["to"])." }
     )
 
     private static let httpVerifyEntry = CatalogEntry(
@@ -40,7 +41,9 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
             .optional("timeout", .duration, "for one request; default: the step's")
         ],
         // It changes nothing.
-        isSafeToRepeat: true
+        isSafeToRepeat: true,
+        mayUseFencedPorts: true,
+        summary: { "Checks that \($0["url"]) answers\($0.isSet("pinned") ? " in \($0.target)" : "")." }
     )
 
     private static let notifyEntry = CatalogEntry(
@@ -56,6 +59,7 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
         ],
         actsOutside: true,
         // A duplicate message is better than none, and receivers deduplicate.
-        isSafeToRepeat: true
+        isSafeToRepeat: true,
+        summary: { "Tells \($0["channel"]): \($0["text"])" }
     )
 }

@@ -50,33 +50,60 @@ extension DatabaseAction {
         let product: String = engine.product
         return switch self {
         case .promote:
-            Self.entry(
+            entry(
                 "Promotes a \(product) standby, and tests that it takes writes.",
                 .optional("at_least", .text, "a log position (LSN) of its source that it must reach first"),
-                timeout: .seconds(300)
+                timeout: .seconds(300),
+                summary: {
+                    "Lets the database \($0.database) take the writes\($0.given("at_least") == nil ? "" : ", once it has all earlier ones")."
+                },
+                lastingChange: {
+                    LastingChange(
+                        what: "lets \($0["database"]) take the writes",
+                        undoing: "that is final: the old server can only rejoin"
+                    )
+                }
             )
         case .fence:
-            Self.entry(
+            entry(
                 "Stops all writes to a \(product) server at once; after a restart it is read-only too.",
                 .optional("stop", .flag, "true: leave the server stopped"),
-                timeout: .seconds(60)
+                timeout: .seconds(60),
+                requirement: "with its server",
+                summary: { "Ends all writes to the database \($0.database)." }
             )
-        case .unfence: Self.entry("Lets a fenced \(product) server take writes again.", timeout: .seconds(300))
+        case .unfence:
+            entry(
+                "Lets a fenced \(product) server take writes again.",
+                timeout: .seconds(300),
+                requirement: "with its server",
+                summary: { "Lets the database \($0.database) take writes again." }
+            )
         case .rejoin:
             // All of the data may have to be copied.
-            Self.entry(
+            entry(
                 "Makes a \(product) server that was replaced a standby of its successor.",
-                timeout: .seconds(24 * 3600)
+                timeout: .seconds(24 * 3600),
+                requirement: "with its server and source_dsn_file, or its rds.source",
+                summary: { "Makes the database \($0.database) a standby of the new primary." }
             )
         case .follow:
-            Self.entry("Makes a \(product) standby follow the server that takes writes now.", timeout: .seconds(300))
+            entry(
+                "Makes a \(product) standby follow the server that takes writes now.",
+                timeout: .seconds(300),
+                requirement: "with its server and source_dsn_file",
+                summary: { "Makes the database \($0.database) a standby of the new primary." }
+            )
         }
     }
 
-    private static func entry(
+    private func entry(
         _ meaning: String,
         _ own: ParameterDescription...,
-        timeout: Duration
+        timeout: Duration,
+        requirement: String? = nil,
+        summary: @escaping CatalogEntry.PerStep<String>,
+        lastingChange: CatalogEntry.PerStep<LastingChange>? = nil
     ) -> CatalogEntry {
         CatalogEntry(
             meaning: meaning,
@@ -90,7 +117,15 @@ extension DatabaseAction {
             defaultTimeout: timeout,
             needsFence: true,
             // The next attempt may go to another agent, and act on another server.
-            isSafeToRepeat: false
+            isSafeToRepeat: false,
+            requirement: requirement,
+            summary: summary,
+            agentArguments: { ["database", rawValue, $0["database"]] + $0.options("at_least") },
+            lastingChange: lastingChange
         )
     }
+}
+
+extension StepArguments {
+    fileprivate var database: String { "\(self["database"]) in \(self["region"])" }
 }

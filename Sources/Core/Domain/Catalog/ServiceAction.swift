@@ -38,33 +38,81 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    private static let restartEntry = entry(
+    private static let restartEntry = restart.entry(
         "Restarts a service: a unit of systemd, or a Lambda function, so that it reads its settings again.",
         .optional("everywhere", .flag, "true: on every agent there that has it, not only one"),
-        timeout: .seconds(120)
+        timeout: .seconds(120),
+        permissions: [
+            AWSPermission("lambda", ["GetFunctionConfiguration", "UpdateFunctionConfiguration"], on: .function)
+        ],
+        summary: { "Restarts \($0.service)." }
     )
-    private static let rollbackEntry = entry(
+    private static let rollbackEntry = rollback.entry(
         "Rolls a Lambda function back to its previous version, by its alias.",
         .optional(
             "version",
             .text,
             "another version, such as 41; the output `left` of an earlier step rolls forward again"
         ),
+        outputs: .namedByStep,
         timeout: .seconds(120),
-        outputs: .namedByStep
+        requirement: "with the alias of its Lambda function",
+        permissions: [
+            AWSPermission(
+                "lambda",
+                ["GetAlias", "UpdateAlias", "ListVersionsByFunction", "GetFunctionConfiguration"],
+                on: .function
+            )
+        ],
+        summary: {
+            "Switches \($0.service) to \($0.given("version").map { "version \($0)" } ?? "its previous version")."
+        },
+        options: { $0.options("version") },
+        lastingChange: {
+            LastingChange(
+                what: "rolls \($0["service"]) back to an earlier version",
+                undoing: "to undo that: holdfast-agent service rollback \($0["service"]) --version NUMBER",
+                staysForCustomers: true
+            )
+        }
     )
-    private static let invalidateEntry = entry(
+    private static let invalidateEntry = invalidate.entry(
         "Invalidates paths in the cache of Amazon CloudFront.",
         .optional(paths, .list(.text), "such as /img/*; default: everything"),
         // It has to reach every edge location.
-        timeout: .seconds(1800)
+        timeout: .seconds(1800),
+        requirement: "as a distribution of CloudFront",
+        permissions: [
+            AWSPermission(
+                "cloudfront",
+                ["GetDistribution", "CreateInvalidation", "GetInvalidation"],
+                on: .distribution
+            )
+        ],
+        summary: { "Clears the CDN's cache of \($0.service)." },
+        options: { $0.option("--path", forEachOf: paths) }
     )
-    private static let moveAliasEntry = entry(
+    private static let moveAliasEntry = moveAlias.entry(
         "Moves a name from one Amazon CloudFront distribution to another, such as a spare one.",
         .required("alias", .domain, "the name that customers ask for"),
-        timeout: .seconds(1800)
+        timeout: .seconds(1800),
+        requirement: "as a distribution of CloudFront",
+        permissions: [
+            AWSPermission("cloudfront", ["GetDistribution", "AssociateAlias"], on: .distribution),
+            // For the distribution that currently has the alias, which no file names.
+            AWSPermission("cloudfront", ["UpdateDistribution"], on: .anyDistribution),
+        ],
+        summary: { "Moves \($0["alias"]) to the distribution \($0.service)." },
+        options: { $0.options("alias") },
+        lastingChange: {
+            LastingChange(
+                what: "moves \($0["alias"]) to \($0["service"])",
+                undoing: "to undo that, move it back: holdfast-agent service move_alias SERVICE --alias \($0["alias"])",
+                staysForCustomers: true
+            )
+        }
     )
-    private static let restoreEntry = entry(
+    private static let restoreEntry = restore.entry(
         "Restores deleted or overwritten objects of an S3 bucket from their earlier versions.",
         .optional("prefix", .text, "only keys that begin with this"),
         .optional(
@@ -72,23 +120,61 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
             .either(.duration, .either(.time, .choice(["manifest"]))),
             "when they were still right: so long before the runbook began, at that time, or at the last s3.manifest; default: 1h"
         ),
-        timeout: .seconds(6 * 3600)
+        timeout: .seconds(6 * 3600),
+        requirement: "as a bucket of S3",
+        permissions: [
+            AWSPermission("s3", ["GetBucketVersioning", "ListBucketVersions"], on: .bucket),
+            AWSPermission(
+                "s3",
+                [
+                    "GetObject", "GetObjectVersion", "GetObjectVersionTagging", "GetObjectVersionAcl", "PutObject",
+                    "PutObjectTagging", "PutObjectAcl", "DeleteObjectVersion", "AbortMultipartUpload",
+                ],
+                on: .objects
+            ),
+        ] + .onManifest("GetObject"),
+        summary: {
+            "Restores the objects of \($0.service) that were deleted or overwritten (since: \($0.given("since") ?? "1h"))."
+        },
+        options: { $0.options("since", "prefix") },
+        lastingChange: {
+            LastingChange(
+                what: "reverts objects of \($0["service"])",
+                undoing:
+                    "to undo that, restore them as they were just before: holdfast-agent service restore \($0["service"]) --since TIME",
+                staysForCustomers: true
+            )
+        }
     )
-    private static let manifestEntry = entry(
+    private static let manifestEntry = manifest.entry(
         "Records which objects an S3 bucket has now, for the check of the same name and for s3.restore.",
-        timeout: .seconds(3600)
+        timeout: .seconds(3600),
+        requirement: "as a bucket of S3",
+        permissions: [
+            AWSPermission("s3", ["GetBucketVersioning", "ListBucketVersions"], on: .bucket),
+            AWSPermission("s3", ["GetObject", "PutObject", "AbortMultipartUpload"], on: .objects),
+        ] + .onManifest("GetObject", "PutObject", "AbortMultipartUpload"),
+        summary: { "Records which objects \($0.service) has." }
     )
 
-    private static let compareEntry = entry(
+    private static let compareEntry = compare.entry(
         "Compares a stack of AWS CloudFormation with its template in a git repository, and fails if they differ.",
-        timeout: .seconds(120)
+        timeout: .seconds(120),
+        requirement: "as a stack of CloudFormation",
+        permissions: .readingStack,
+        summary: { "Compares \($0.service) with its template in git." }
     )
 
-    private static func entry(
+    private func entry(
         _ meaning: String,
         _ own: ParameterDescription...,
+        outputs: CatalogEntry.Outputs = .none,
         timeout: Duration,
-        outputs: CatalogEntry.Outputs = .none
+        requirement: String? = nil,
+        permissions: [AWSPermission],
+        summary: @escaping CatalogEntry.PerStep<String>,
+        options: @escaping CatalogEntry.PerStep<[String]> = { _ in [] },
+        lastingChange: CatalogEntry.PerStep<LastingChange>? = nil
     ) -> CatalogEntry {
         CatalogEntry(
             meaning: meaning,
@@ -101,7 +187,17 @@ package enum ServiceAction: String, Hashable, Sendable, CaseIterable {
             isFenced: true,
             defaultTimeout: timeout,
             // Idempotent: each run sees what the previous one did.
-            isSafeToRepeat: true
+            isSafeToRepeat: true,
+            mayUseFencedPorts: true,
+            requirement: requirement,
+            permissions: permissions,
+            summary: summary,
+            agentArguments: { ["service", verb, $0["service"]] + options($0) },
+            lastingChange: lastingChange
         )
     }
+}
+
+extension StepArguments {
+    fileprivate var service: String { "\(self["service"]) in \(self["region"])" }
 }

@@ -46,7 +46,8 @@ package enum StepKind: Kind {
         isFenced: true,
         needsFence: true,
         // A repeated record changes nothing.
-        isSafeToRepeat: true
+        isSafeToRepeat: true,
+        summary: { "Declares \($0.target) active, so that load balancers and steered DNS send customers there." }
     )
 
     private static let approvalEntry = CatalogEntry(
@@ -55,7 +56,9 @@ package enum StepKind: Kind {
         // Operators need far longer than automated steps.
         defaultTimeout: .seconds(3600),
         // The journal has the answer if it was given.
-        isSafeToRepeat: true
+        isSafeToRepeat: true,
+        preparation: .anywhere,
+        summary: { "Asks a person\($0.given("question").map { ": \($0)" } ?? ".")" }
     )
 }
 

@@ -19,62 +19,25 @@ struct StepDescriptions {
     /// What it does, in a sentence.
     func sentence(of step: Step) -> String {
         if let summary = step.summary { return summary }
-        func text(_ name: String) -> String { self.text(name, of: step) ?? "" }
-        let place = "in \(text("region"))"
-        return switch step.action.uses.kind {
-        case .agent(.hook): "Runs the script \(text("hook")) \(place)."
-        case .agent(.database(_, .promote)):
-            "Lets the database \(text("database")) \(place) take the writes\(step.action.with["at_least"] == nil ? "" : ", once it has all earlier ones")."
-        case .agent(.database(_, .fence)): "Ends all writes to the database \(text("database")) \(place)."
-        case .agent(.database(_, .unfence)): "Lets the database \(text("database")) \(place) take writes again."
-        case .agent(.database(_, .rejoin)), .agent(.database(_, .follow)):
-            "Makes the database \(text("database")) \(place) a standby of the new primary."
-        case .agent(.backupTest): "Restores the backups \(text("backup")) on a scratch server \(place), and tests them."
-        case .agent(.parameterSet): "Sets \(text("parameter")) \(place) to \(text("value"))."
-        case .agent(.service(let action)): sentence(of: action, on: "\(text("service")) \(place)", step)
-        case .controller(.dnsFailover):
-            "Leads \(group(of: step)?.records.map(\.name).unique.joined(separator: ", ") ?? "") to \(text("to"))."
-        case .controller(.httpVerify):
-            "Checks that \(text("url")) answers\(step.action.with["pinned"] == .flag(true) ? " in \(name(of: target))" : "")."
-        case .controller(.notify): "Tells \(text("channel")): \(text("text"))"
-        case .activate:
-            "Declares \(name(of: target)) active, so that load balancers and steered DNS send customers there."
-        case .approval: "Asks a person\(self.text("question", of: step).map { ": \($0)" } ?? ".")"
-        case nil: "\(step.action.uses)"
-        }
-    }
-
-    private func sentence(of action: ServiceAction, on service: String, _ step: Step) -> String {
-        switch action {
-        case .restart: "Restarts \(service)."
-        case .rollback:
-            "Switches \(service) to \(text("version", of: step).map { "version \($0)" } ?? "its previous version")."
-        case .invalidate: "Clears the CDN's cache of \(service)."
-        case .moveAlias: "Moves \(text("alias", of: step) ?? "") to the distribution \(service)."
-        case .restore:
-            "Restores the objects of \(service) that were deleted or overwritten (since: \(text("since", of: step) ?? "1h"))."
-        case .manifest: "Records which objects \(service) has."
-        case .compare: "Compares \(service) with its template in git."
-        }
+        guard let entry = step.action.uses.kind?.entry else { return "\(step.action.uses)" }
+        return entry.summary?(arguments(of: step)) ?? entry.meaning
     }
 
     /// The manual equivalent without a controller; `nil` if there is nothing to do.
     func byHand(_ step: Step) -> Document.Prose? {
         let place = text("region", of: step).map { "On an agent's host in \($0): " } ?? ""
         if let own = step.byHand { return [.code(filled(own))] }
+        if let arguments = step.action.uses.kind?.entry.agentArguments?(arguments(of: step)) {
+            return [.text(place), .code((["holdfast-agent"] + arguments).map(ShellText.word).joined(separator: " "))]
+        }
         switch step.action.uses.kind {
         case .agent(.hook):
             return [
                 .text("\(place)run the command of the hook \(text("hook", of: step) ?? "") in "), .code("agent.yaml"),
             ]
-        case .agent(let kind):
-            return [
-                .text(place),
-                .code((["holdfast-agent"] + arguments(of: kind, step)).map(ShellText.word).joined(separator: " ")),
-            ]
         case .controller(.dnsFailover): return group(of: step).map(redirection)
         case .controller(.httpVerify): return [.code("curl -fI \(ShellText.word(text("url", of: step) ?? ""))")]
-        case .controller(.notify), .activate, .approval, nil: return nil
+        case .agent, .controller, .activate, .approval, nil: return nil
         }
     }
 
@@ -91,27 +54,15 @@ struct StepDescriptions {
         return ["Set at your DNS provider: ", .code(records.joined(separator: "; "))]
     }
 
-    private func arguments(of kind: AgentStep, _ step: Step) -> [String] {
-        let name = text(kind.subject.rawValue, of: step) ?? ""
-        func options(_ keys: String...) -> [String] {
-            keys.flatMap { key in text(key, of: step).map { ["--\(key.replacing("_", with: "-"))", $0] } ?? [] }
-        }
-        func each(_ key: String, as option: String) -> [String] {
-            guard case .list(let items)? = step.action.with[key] else { return [] }
-            return items.compactMap(\.scalarText).flatMap { [option, filled($0)] }
-        }
-        return switch kind {
-        case .database(_, let action): ["database", action.rawValue, name] + options("at_least")
-        case .backupTest: ["backup", "test", name] + each("queries", as: "--query")
-        case .parameterSet: ["parameter", "set", name, text("value", of: step) ?? ""]
-        case .service(let action):
-            ["service", action.verb, name] + options("version", "alias", "since", "prefix")
-                + each("paths", as: "--path")
-        case .hook: []
-        }
-    }
-
     // MARK: Names
+
+    private func arguments(of step: Step) -> StepArguments {
+        StepArguments(
+            step.action.with.mapValues { $0.mapTexts(filled) },
+            target: name(of: target),
+            recordNames: group(of: step)?.records.map(\.name).unique ?? []
+        )
+    }
 
     private func group(of step: Step) -> DNSGroup? {
         text("record", of: step).flatMap { plan.dnsGroup(DNSGroupID($0)) }

@@ -80,19 +80,18 @@ extension AccessPolicy {
     /// The policy for an agent: the resources in its configuration that the plan uses.
     package static func agent(_ agent: AgentResources, in plan: Plan) -> AccessPolicy {
         var policy = AccessPolicy()
-        policy.allowChecks(of: plan)
+        for check in plan.checks where check.with["service"] == nil {
+            policy.allow(check.uses.kind?.entry.permissions ?? [], with: check.with, on: nil)
+        }
         let steps = plan.scenarios.flatMap(\.runbook).flatMap { [$0.action] + ($0.compensation.map { [$0] } ?? []) }
         for (name, service) in agent.services.byName() {
             for check in plan.checks where check.with["service"]?.scalarText == name {
-                policy.allow(check, on: service)
+                policy.allow(check.uses.kind?.entry.permissions ?? [], with: check.with, on: service)
             }
-            let actions = steps.compactMap { step -> ServiceAction? in
-                guard case .service(let action)? = step.agentStep, step.with["service"]?.scalarText == name else {
-                    return nil
-                }
-                return action
+            for step in steps.sorted(by: { $0.uses.name < $1.uses.name }) where step.with["service"]?.scalarText == name
+            {
+                policy.allow(step.uses.kind?.entry.permissions ?? [], with: step.with, on: service)
             }
-            for action in Set(actions).sorted(by: { $0.rawValue < $1.rawValue }) { policy.allow(action, on: service) }
         }
         for (name, parameter) in agent.parameters.byName() {
             let uses = steps.map(\.with) + plan.checks.map(\.with)
@@ -180,84 +179,50 @@ extension AccessPolicy {
         allow("rds", ["CreateDBInstanceReadReplica"], on: "*")
     }
 
-    private mutating func allowChecks(of plan: Plan) {
-        for check in plan.checks {
-            switch check.uses.kind {
-            case .cloudWatchAlarm: allow("cloudwatch", ["DescribeAlarms"], on: "*")
-            case .cloudWatchMetric: allow("cloudwatch", ["GetMetricStatistics"], on: "*")
-            case .steering:
+    private mutating func allow(
+        _ permissions: [AWSPermission],
+        with parameters: Parameters,
+        on service: ServiceDefinition?
+    ) {
+        for permission in permissions {
+            let resources: [String] = permission.resource.arns(with: parameters, on: service)
+            if permission.resource == .holdfastMetrics {
+                let actions: [String] = permission.actions.map { "\(permission.service):\($0)" }
                 let condition = ["StringEquals": ["cloudwatch:namespace": ["Holdfast"]]]
-                statements.append(
-                    Statement(actions: ["cloudwatch:PutMetricData"], resources: ["*"], condition: condition)
-                )
-            case .cloudWatchLogs:
-                let group = check.with["group"]?.scalarText ?? "*"
-                allow("logs", ["FilterLogEvents"], on: "arn:aws:logs:*:*:log-group:\(group):*")
-            case .cloudFront:
-                let id = check.with["distribution"]?.scalarText ?? "*"
-                allow("cloudfront", ["GetDistribution"], on: "arn:aws:cloudfront::*:distribution/\(id)")
-            case _: break
+                statements.append(Statement(actions: actions, resources: resources, condition: condition))
+            } else if !resources.isEmpty {
+                allow(permission.service, permission.actions, on: resources)
             }
         }
     }
+}
 
-    private mutating func allow(_ check: CheckDefinition, on service: ServiceDefinition) {
-        if let bucket = service.s3?.own.bucket {
-            let actions = ["GetBucketVersioning", "GetReplicationConfiguration", "ListBucketVersions"]
-            allow("s3", actions, on: "arn:aws:s3:::\(bucket)")
-            if check.uses.kind == .manifest {
-                allow("s3", ["GetObject"], on: "arn:aws:s3:::\(bucket)/*")
-                allow(["GetObject"], onManifestOf: service)
+extension AWSPermission.Resource {
+    /// Empty if the service is not such a resource.
+    fileprivate func arns(with parameters: Parameters, on service: ServiceDefinition?) -> [String] {
+        let content = service?.s3?.own
+        let arn: String? =
+            switch self {
+            case .any, .holdfastMetrics: "*"
+            case .logGroup: "arn:aws:logs:*:*:log-group:\(parameters["group"]?.scalarText ?? "*"):*"
+            case .function:
+                service?.lambda.map { "arn:aws:lambda:\($0.shared.region ?? "*"):*:function:\($0.own.function)" }
+            case .distribution:
+                (service?.cloudFront?.own.distribution ?? parameters["distribution"]?.scalarText).map {
+                    "arn:aws:cloudfront::*:distribution/\($0)"
+                }
+            case .anyDistribution: service?.cloudFront.map { _ in "arn:aws:cloudfront::*:distribution/*" }
+            case .stack:
+                service?.cloudFormation.map {
+                    "arn:aws:cloudformation:\($0.shared.region ?? "*"):*:stack/\($0.own.stack)/*"
+                }
+            case .bucket: content.map { "arn:aws:s3:::\($0.bucket)" }
+            case .objects: content.map { "arn:aws:s3:::\($0.bucket)/*" }
+            case .manifest: content?.manifest.map { "arn:aws:s3:::\($0)" }
+            case .manifestBucket: content?.manifest.map { "arn:aws:s3:::\($0.prefix { $0 != "/" })" }
             }
-        }
-        if let stack = service.cloudFormation { allow(stack) }
-    }
-
-    private mutating func allow(_ stack: SideBySide<StackDefinition, AWSServiceDefinition>) {
-        let place = "arn:aws:cloudformation:\(stack.shared.region ?? "*"):*:stack/\(stack.own.stack)/*"
-        allow("cloudformation", ["DescribeStacks", "GetTemplate"], on: place)
-    }
-
-    private mutating func allow(_ action: ServiceAction, on service: ServiceDefinition) {
-        if let function = service.lambda {
-            let place = "arn:aws:lambda:\(function.shared.region ?? "*"):*:function:\(function.own.function)"
-            let actions =
-                action == .rollback
-                ? ["GetAlias", "UpdateAlias", "ListVersionsByFunction", "GetFunctionConfiguration"]
-                : ["GetFunctionConfiguration", "UpdateFunctionConfiguration"]
-            allow("lambda", actions, on: [place, "\(place):*"])
-        }
-        if let id = service.cloudFront?.own.distribution {
-            let more = action == .moveAlias ? ["AssociateAlias"] : ["CreateInvalidation", "GetInvalidation"]
-            allow("cloudfront", ["GetDistribution"] + more, on: "arn:aws:cloudfront::*:distribution/\(id)")
-            // Also needed on the distribution that currently has the alias, which no file names.
-            if action == .moveAlias {
-                allow("cloudfront", ["UpdateDistribution"], on: "arn:aws:cloudfront::*:distribution/*")
-            }
-        }
-        if let stack = service.cloudFormation { allow(stack) }
-        if let bucket = service.s3?.own.bucket { allow(action, onBucket: bucket) }
-        allow(
-            ["GetObject"] + (action == .manifest ? ["PutObject", "AbortMultipartUpload"] : []),
-            onManifestOf: service
-        )
-    }
-
-    /// For a manifest in another bucket. Without permission to list that bucket, a missing manifest is reported as
-    /// access denied.
-    private mutating func allow(_ actions: [String], onManifestOf service: ServiceDefinition) {
-        guard let manifest = service.s3?.own.manifest else { return }
-        allow("s3", actions, on: "arn:aws:s3:::\(manifest)")
-        allow("s3", ["ListBucket"], on: "arn:aws:s3:::\(manifest.prefix { $0 != "/" })")
-    }
-
-    private mutating func allow(_ action: ServiceAction, onBucket bucket: String) {
-        allow("s3", ["GetBucketVersioning", "ListBucketVersions"], on: "arn:aws:s3:::\(bucket)")
-        let reading =
-            action == .restore
-            ? ["GetObjectVersion", "GetObjectVersionTagging", "GetObjectVersionAcl", "GetObject"] : ["GetObject"]
-        let writing = action == .restore ? ["PutObjectTagging", "PutObjectAcl", "DeleteObjectVersion"] : []
-        allow("s3", reading + writing + ["PutObject", "AbortMultipartUpload"], on: "arn:aws:s3:::\(bucket)/*")
+        // A function's versions and aliases have ARNs of their own.
+        return arn.map { self == .function ? [$0, "\($0):*"] : [$0] } ?? []
     }
 }
 

@@ -130,19 +130,7 @@ extension CheckDefinition {
         guard let values = try? with.rendered(in: TemplateScope(application: application, checkOf: region)) else {
             return nil
         }
-        switch uses.kind {
-        case .http:
-            return values.text("url").flatMap { WebAddress($0) }.map { CheckedPlace(host: $0.host, port: $0.port) }
-        case .tcp:
-            if let place = values.text("address").flatMap({ HostAndPort($0) }) {
-                return place.port.map { CheckedPlace(host: place.host, port: $0) }
-            }
-            guard let host = values.text("host"), let port = values["port"]?.scalarText.flatMap({ UInt16($0) }) else {
-                return nil
-            }
-            return CheckedPlace(host: host, port: port)
-        case _: return nil
-        }
+        return uses.kind?.endpoint(values).map(CheckedPlace.init)
     }
 }
 

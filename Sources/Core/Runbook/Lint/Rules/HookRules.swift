@@ -61,7 +61,7 @@ struct HookRule: LintRule {
         code: FindingCode = .unknownHook
     ) -> Finding {
         let noun = step.subject.rawValue
-        let name = "\(noun) \(use.parameters.text(noun) ?? "")\(step.detailsOfSubject)"
+        let name = "\(noun) \(use.parameters.text(noun) ?? "")\(step.entry.requirement.map { ", \($0)" } ?? "")"
         let message = "no agent in \(region) has the \(name)\(consequence)"
         return Finding(severity, code, at: use.path["with"][noun], message)
     }
@@ -127,22 +127,6 @@ struct HookRule: LintRule {
 extension [LintFacts.Agent] {
     fileprivate func has(_ hook: HookName, in region: RegionID) -> Bool {
         contains { $0.region == region && $0.hooks.contains(hook) }
-    }
-}
-
-extension AgentStep {
-    /// The settings that agent.yaml must have for this step.
-    fileprivate var detailsOfSubject: String {
-        switch self {
-        case .database(_, .fence), .database(_, .unfence): ", with its server"
-        case .database(_, .rejoin): ", with its server and source_dsn_file, or its rds.source"
-        case .database(_, .follow): ", with its server and source_dsn_file"
-        case .service(.rollback): ", with the alias of its Lambda function"
-        case .service(.invalidate), .service(.moveAlias): ", as a distribution of CloudFront"
-        case .service(.restore), .service(.manifest): ", as a bucket of S3"
-        case .service(.compare): ", as a stack of CloudFormation"
-        case .hook, .database(_, .promote), .backupTest, .parameterSet, .service(.restart): ""
-        }
     }
 }
 

@@ -183,12 +183,10 @@ extension Action {
 extension Step {
     /// Whether it leaves the old region as it is, as far as a plan shows.
     fileprivate func couldPrepare(mayPromote: Bool) -> Bool {
-        switch action.uses.kind {
-        case .agent(.hook): !mayPromote && isInTarget
-        case .agent(.parameterSet): isInTarget
-        case .approval, .agent(.backupTest): true
-        // A verification or a notification refers to what has been done by then.
-        case .controller, .agent(.database), .agent(.service), .activate, nil: false
+        switch action.uses.kind?.entry.preparation {
+        case .inTarget: isInTarget && !(mayPromote && action.agentStep == .hook)
+        case .anywhere: true
+        case .never, nil: false
         }
     }
 
