@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// People follow the guide to the letter.
+/// Operators follow the guide literally.
 struct GuideTests {
     @Test func everyCommandLineOfTheAgentParses() throws {
         let commands = try Guide().commands(of: "holdfast-agent")

@@ -127,7 +127,7 @@ struct InstanceRejoinTests {
             try call("stop_db_instance", #"{"DBInstanceIdentifier": "\#(kept)"}"#)
         }
         if steps > 3 {
-            // After its promotion the source is backed up for a few looks.
+            // After its promotion the source is backed up for a few polls.
             for _ in 1...3 { try agent.aws.call("rds@us-west-2", "describe_db_instances", "{}") }
             let west = "arn:aws:rds:us-west-2:123456789012:db:\(new)"
             let permission =

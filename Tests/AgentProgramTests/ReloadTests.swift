@@ -7,7 +7,7 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct ReloadTests {
     private static let check = "disk: {uses: hook, with: {hook: disk-space}, every: 1s, timeout: 30s, from: [local]}"
 
-    /// A world whose agent guards something else than the application of the plan.
+    /// A testbed whose agent guards an application other than the plan's.
     private func withAgent(_ body: (World, Supervisor, String) async throws -> Void) async throws {
         try await World.with { world in
             _ = try await world.startController(leaseOf: 30, checks: Self.check)

@@ -8,7 +8,7 @@ import TestSupport
 /// the lease on every path (safety contract, 3.1 rule 2), and a restart for an upgrade ends none ("Availability of
 /// leases").
 @Suite(AtMost(3), .timeLimit(.minutes(10))) struct SupervisedAgentTests {
-    /// A world whose agent holds the lease, and whose writer writes. A lease of seconds ends soon; where something has to happen
+    /// A testbed whose agent holds the lease, and whose writer writes. A lease of seconds ends soon; where something has to happen
     /// before its end, it must be longer than a busy machine takes for that.
     private func withWriting(
         closing: String = "rm -f $DOOR",
@@ -130,7 +130,7 @@ import TestSupport
 
             supervisor.program.send(SIGTERM)
             #expect(await eventually { supervisor.program.hasEnded })
-            // A boot: the runtime directory is gone, and the door was left open.
+            // A boot: the runtime directory is gone, and the write gate was left open.
             try world.scratch.remove("run")
             let isLeftOpen = await eventually {
                 // A command of the old agent may still be about to close it.

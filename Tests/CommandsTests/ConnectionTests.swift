@@ -56,7 +56,7 @@ struct ConnectionTests {
         #expect(first.asked.count == 1 && second.asked.count == 1)
     }
 
-    /// The first controller may have carried it out: a second order would be one too many.
+    /// The first controller may have executed it, so it must not be sent again.
     @Test func anOrderOfUnknownOutcomeIsNotRepeatedElsewhere() async throws {
         let first = FakeController("a:7420") { _ throws(PortError) in throw PortError(.outcomeUnknown, "no answer came")
         }

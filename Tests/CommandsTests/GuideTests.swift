@@ -5,7 +5,7 @@ import Testing
 @testable import CLI
 @testable import Client
 
-/// People follow the guide to the letter.
+/// Operators follow the guide literally.
 struct GuideTests {
     private let guide: Guide
 

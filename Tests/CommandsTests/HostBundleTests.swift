@@ -18,7 +18,7 @@ struct HostBundleTests {
         root = try Scratch()
         try bench.write("key \"holdfast\" { secret \"c2VjcmV0\"; };\n", to: "dns.key")
         let dns = ["--dns", "shop.example.com", "--dns-server", "ns1.example.net", "--dns-key", bench.path("dns.key")]
-        // Bundles look at the real clock.
+        // Bundles use the real clock.
         let options = ["--dir", bench.path("acme"), "--postgres", "15/main"] + InitTests.regions + dns
         let run = await bench.run(["init", "acme"] + options, time: SystemTime())
         #expect(run.code == 0, "\(run.error)")
@@ -161,7 +161,7 @@ struct HostBundleTests {
         #expect(!root.exists("etc/holdfast"))
     }
 
-    /// The host's systemd is a script that writes down its orders.
+    /// The host's systemd is a script that records its commands.
     @Test func unitsAreStartedAndRestartedOnlyForOtherFiles() throws {
         for folder in ["run/systemd/system", "tools"] {
             try FileManager.default.createDirectory(atPath: root.file(folder), withIntermediateDirectories: true)

@@ -94,7 +94,7 @@ struct InitTests {
         }
     }
 
-    /// People read it there first.
+    /// Operators read it there first.
     @Test func thePlanOfTheGuideIsTheOneOfInit() async throws {
         let bench = try Bench()
         #expect(await set(bench, Self.regions + ["--postgres", "15/main"]).code == 0)

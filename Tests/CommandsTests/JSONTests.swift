@@ -39,7 +39,7 @@ struct JSONTests {
             IncidentEvent.opened(id: "INC-1", subject: .quorum, title: "no leader"),
             #"{"opened":{"id":"INC-1","subject":{"quorum":{}},"subject_kind":"quorum","title":"no leader"}}"#
         ),
-        // What people call something is never taken for a duration or for an enum.
+        // A user-chosen name is never mistaken for a duration or an enum.
         Case(
             PlannedRegion(id: "5s", role: .standby, endpoints: ["_0": "5s", "took": "5s"]),
             #"{"endpoints":{"_0":"5s","took":"5s"},"id":"5s","role":"standby"}"#

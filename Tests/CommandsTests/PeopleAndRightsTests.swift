@@ -4,7 +4,7 @@ import Testing
 
 @testable import Client
 
-/// What a plan means for people and for AWS, without a controller.
+/// Whom a plan notifies and which AWS permissions it needs, without a controller.
 struct PeopleAndRightsTests {
     private static let plan = "\(PlanTests.examples)/print-on-demand.yaml"
 

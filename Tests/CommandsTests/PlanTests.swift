@@ -65,7 +65,7 @@ struct PlanTests {
         #expect(newer.output.contains("Version: not applied; version 7 is in force"), "\(newer)")
     }
 
-    /// What people write may look like markup.
+    /// User-written text may look like markup.
     @Test func theTextOfAPlanStaysTextInItsDocument() async throws {
         let bench = try Bench()
         let hostile = "<b>*a* `b` | [c](d) & \\\"e\\\"</b>"

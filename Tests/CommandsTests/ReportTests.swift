@@ -6,7 +6,7 @@ import Testing
 @testable import Client
 
 struct ReportTests {
-    /// Of an incident with a failover that a person had to help.
+    /// An incident with a failover that needed an operator's help.
     private static let controller = FakeController { command in
         switch command {
         case .incident: OperatorAnswer(.done, "", body: .incident(Samples.incident))

@@ -3,7 +3,7 @@ import OperatorAPI
 import TestSupport
 import Testing
 
-/// What every view looks like, for people and for programs: one golden file a command, reviewed by a person.
+/// Every view as text and as JSON: one golden file per command.
 struct ViewTests {
     struct Case: Sendable, CustomTestStringConvertible {
         var name: String

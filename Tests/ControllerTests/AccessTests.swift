@@ -7,7 +7,7 @@ import Testing
 
 @testable import Controller
 
-/// No one does more than their certificate and their token allow, and an order with a key is carried out once.
+/// No one does more than their certificate and their token allow, and a command with an idempotency key runs once.
 @Suite struct AccessTests {
     private static let freeze = OperatorCommand.freeze(application: nil, reason: "storm", duration: nil)
 

@@ -8,7 +8,7 @@ import Testing
 
 /// Decisions that are made while the store is busy are stored together.
 @Suite struct CommitTests {
-    /// Ten orders at once, to a store that takes so many records in one transaction.
+    /// Ten concurrent commands, to a store that limits the records in one transaction.
     private func order(atMost most: Int) async throws -> (orders: Int, largest: Int) {
         let bench = ControllerBench()
         try await bench.run {

@@ -35,7 +35,7 @@ import Testing
         #expect(bench.notifier.titles.isEmpty)
     }
 
-    /// The board would tell; but it is late, and nothing was committed for a while.
+    /// The snapshot would show it, but it is late, and nothing was committed for a while.
     @Test func aLeaderThatHasLostItsLeadershipUnheardAsksFirstAndSendsNothing() async throws {
         let bench = ControllerBench(members: ["c1", "c2"], isDeaf: true)
         try await bench.run {

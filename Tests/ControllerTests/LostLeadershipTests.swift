@@ -6,7 +6,7 @@ import Testing
 
 @testable import Controller
 
-/// Rule S4: what is not in the journal was not done, and no operator is told that it was.
+/// Rule S4: what is not in the journal was not done, and is not confirmed to any operator.
 @Suite struct LostLeadershipTests {
     private static let freeze = OperatorCommand.freeze(application: nil, reason: "storm", duration: nil)
 

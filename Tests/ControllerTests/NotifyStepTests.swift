@@ -5,7 +5,7 @@ import Testing
 
 @testable import Controller
 
-/// What a runbook tells people.
+/// The notifications that a runbook sends.
 @Suite struct NotifyStepTests {
     private func told(in kind: ExecutionHeader.Kind, of drill: DrillID? = nil) async -> Notification? {
         let action = Action(uses: "notify", with: ["channel": "ops", "text": "app runs in b"])

@@ -35,7 +35,7 @@ import Testing
         #expect(findings([.note, .warning]).count == 2)
     }
 
-    /// Better now than in the night in which they have to lead elsewhere.
+    /// Better found now than during the incident in which they have to point elsewhere.
     @Test func recordsThatTheControllerCannotChangeAreToldWithThePlan() {
         let record = DNSRecordPlan(
             name: "app.example.com",

@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-/// What protects people's data cannot be switched off in the programs that they run.
+/// The safeguards for users' data cannot be disabled in released programs.
 @Suite struct PlantedBugTests {
     @Test(arguments: PlantedBug.allCases)
     func aBuildWithoutTheTraitHasEveryClause(bug: PlantedBug) {

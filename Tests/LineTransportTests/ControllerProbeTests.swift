@@ -5,7 +5,7 @@ import Ports
 import TLS
 import Testing
 
-/// A look at a controller, by which no agent is heard.
+/// A probe of a controller, which does not register as an agent.
 struct ControllerProbeTests {
     let cluster: TestCluster
 

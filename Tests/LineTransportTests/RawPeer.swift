@@ -4,7 +4,7 @@ import NIOPosix
 import Synchronization
 import TLS
 
-/// A peer that sends lines as they are, and reads only if it is told to.
+/// A peer that sends lines as they are, and reads only on request.
 final class RawPeer: Sendable {
     private let channel: any NIOCore.Channel
     private let recorder: LineRecorder

@@ -5,7 +5,7 @@ import Ports
 import TLS
 import Testing
 
-/// Who is not let in knows it, and so must people: only the server can tell who it was.
+/// Rejected peers must be reported to operators: only the server knows who they were.
 struct ShownCertificateTests {
     private func shown(
         _ test: TestServer,

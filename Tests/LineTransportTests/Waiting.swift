@@ -26,7 +26,7 @@ struct TooLate: Error, CustomStringConvertible {
     let description: String
 }
 
-/// Looks again and again until there is something; throws when it takes too long.
+/// Polls until there is a value; throws on timeout.
 func eventually<Value>(
     _ what: String,
     within limit: Duration = .seconds(60),

@@ -16,7 +16,7 @@ struct LintSample: CustomTestStringConvertible, Sendable {
     ///   - old: what is replaced in the sample.
     ///   - new: by what.
     ///   - more: further replacements.
-    ///   - facts: what is known about the world.
+    ///   - facts: what is known about the cluster.
     ///   - expected: as `severity code path`.
     init(
         _ old: String,

@@ -5,7 +5,7 @@ import Testing
 @testable import PlanFile
 @testable import Runbook
 
-/// One wrong word in a plan, and the whole message about it: people read these.
+/// One wrong word in a plan, and the whole message about it: users read these.
 struct MisspellingTests {
     @Test(arguments: [
         ("channels:", "chanels:", #"unknown key "chanels"; did you mean "channels"?"#),

@@ -5,7 +5,7 @@ import Testing
 
 @testable import PlanFile
 
-/// Texts for people may stand in files beside the plan. Controllers get a plan that is whole in itself.
+/// Prose may be kept in files beside the plan. Controllers get a plan that is self-contained.
 @Suite struct WrittenPlanTests {
     private static let outage = "Orders cannot be placed: \"sorry\".\n\n{{application}} is back soon. \u{2014} The shop"
 

@@ -26,7 +26,7 @@ import Testing
         }
     }
 
-    /// A server that archives its log, with 100 orders.
+    /// A server that archives its WAL, with 100 rows.
     init() throws {
         bin = try #require(PostgresServer.programs)
         server = try PostgresServer(settings: [

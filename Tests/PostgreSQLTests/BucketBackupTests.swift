@@ -120,7 +120,7 @@ import Testing
         #expect(await look(definition()).summary == "there is no backup; one is incomplete")
     }
 
-    /// One agent looks again and again at an archive that changes where it had looked before.
+    /// One agent repeatedly checks an archive whose already checked part changes.
     @Test func theArchivedLogIsFollowed() async throws {
         func archive(_ number: Int, minutesAgo: Int) throws {
             let name = "0000000100000000000000" + String(format: "%02X", number)

@@ -208,7 +208,7 @@ import Testing
         #expect(isSeen)
     }
 
-    /// Others are served, or find no room on another server either.
+    /// Others are served, or find no free connection on another server either.
     @Test func aServerWithoutAConnectionLeftPassesWithAWarning() async throws {
         let server = try PostgresServer()
         try server.execute("CREATE ROLE plain LOGIN CONNECTION LIMIT 0")

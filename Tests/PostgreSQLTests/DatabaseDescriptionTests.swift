@@ -56,7 +56,7 @@ import Testing
         #expect(isSeen)
     }
 
-    /// The message of a look fits into the log that is there, and an order does not fit into its table.
+    /// The probe's message fits into the existing WAL, but a row does not fit into its table.
     @Test func aFullDiskTakesNoOrders() async throws {
         let server = try PostgresServer()
         let disk = server.directory + ".disk"

@@ -182,7 +182,7 @@ import Testing
         try server.execute("INSERT INTO orders VALUES (101)")
     }
 
-    /// It has a standby's looks, and lacks all that was written elsewhere since.
+    /// It looks like a standby, and lacks all that was written elsewhere since.
     @Test func fencedServerRefusesPromotionAndSaysWhy() async throws {
         let server = try primary()
         try await fence(server, by: "app-7").run()

@@ -55,7 +55,7 @@ import Testing
         try await host.requireEqual(further, new)
     }
 
-    /// Its primary is lost too, and its last checkpoint was on the timeline before: no other server has these orders.
+    /// Its primary is lost too, and its last checkpoint was on the timeline before: no other server has these rows.
     @Test func writesThatOnlyAStandbyHasAreKept() async throws {
         let (old, lost, further) = try await servers()
         old.remove()

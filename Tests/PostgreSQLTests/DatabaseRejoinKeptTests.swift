@@ -8,7 +8,7 @@ import Testing
 @testable import Driver
 @testable import PostgresDriver
 
-/// What only an old primary has is kept when it rejoins, so that people can read it.
+/// An old primary's diverged data is kept when it rejoins, so that operators can read it.
 @Suite(aFewAtOnce) struct DatabaseRejoinKeptTests {
     private let host: ServerHost
     private var printed: ServerHost.Printed { host.printed }
@@ -21,7 +21,7 @@ import Testing
 
     private func text(_ path: String) throws -> String { try String(contentsOfFile: path, encoding: .utf8) }
 
-    /// The commands for a person that the rejoin has printed, one after the other.
+    /// The commands for an operator that the rejoin has printed, one after the other.
     private var commands: [String] {
         printed.text.split(separator: "\n").filter { $0.hasPrefix("    ") }.map {
             $0.trimmingCharacters(in: .whitespaces)
@@ -140,7 +140,7 @@ import Testing
         #expect(try old.execute("SELECT current_setting('max_connections')") == "200")
     }
 
-    /// That counts more than any file, and only a person can change it.
+    /// That counts more than any file, and only an operator can change it.
     @Test func aLowerSettingInTheStartCommandIsNamedBefore() async throws {
         let (old, new) = try await host.diverged()
         try new.execute("ALTER SYSTEM SET max_connections = 200")

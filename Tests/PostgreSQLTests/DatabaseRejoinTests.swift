@@ -46,7 +46,7 @@ import Testing
         #expect(printed.text.hasSuffix("follows the source on timeline 2"))
     }
 
-    /// The number makes sure that no more has come since a person read it.
+    /// The number makes sure that no more has come since an operator read it.
     @Test(arguments: [nil, "app-7"]) func nothingThatOnlyItHasIsReplacedUnasked(execution: String?) async throws {
         let (old, new) = try await host.diverged()
         for answer in [nil, "6", "unknown"] {

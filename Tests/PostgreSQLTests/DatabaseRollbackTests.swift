@@ -84,7 +84,7 @@ import Testing
         try await host.requireEqual(standby, primary)
     }
 
-    /// The host of the primary is gone, so no fence has told where its WAL ends.
+    /// The host of the primary is gone, so no fence has reported where its WAL ends.
     @Test func aSpareBehindAnotherStandbyWaitsForAnOperator() async throws {
         let (primary, remote) = try await pair()
         let spare = try PostgresServer(following: primary)

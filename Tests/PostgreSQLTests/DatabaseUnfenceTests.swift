@@ -85,7 +85,7 @@ import Testing
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
     }
 
-    /// One person takes the fence back, and another one puts it up.
+    /// One operator takes the fence back, and another one puts it up.
     @Test func serverFencedDuringAnUnfenceStaysFenced() async throws {
         let server = try PostgresServer(settings: ServerHost.hints)
         try server.execute(ServerHost.role)

@@ -7,7 +7,7 @@ import Testing
 @testable import AgentState
 @testable import PostgresDriver
 
-/// What steps do to a server whose disk has no room.
+/// What steps do to a server whose disk is full.
 @Suite(aFewAtOnce) struct FullDiskTests {
     private let host: ServerHost
 

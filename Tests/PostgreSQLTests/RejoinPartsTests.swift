@@ -4,7 +4,7 @@ import Testing
 
 @testable import PostgresDriver
 
-/// What programs of PostgreSQL print, and what is told to them.
+/// The output of PostgreSQL's programs, and the input that they are given.
 struct RejoinPartsTests {
     @Test func commitsAreCountedWithoutProbes() {
         func record(_ kind: String, _ transaction: Int, _ details: String) -> String {
@@ -42,7 +42,7 @@ struct RejoinPartsTests {
             ("Transaction", 747, "PREPARE gid 3: \(time)"), ("Transaction", 0, "COMMIT_PREPARED 745: \(time)"),
             ("Transaction", 0, "ABORT_PREPARED 746: \(time)"),
             ("Heap", 748, "INSERT off 1 flags 0x00, \(table)"), ("Transaction", 748, "ABORT \(time)"),
-            // New statistics, and then an order after a savepoint.
+            // New statistics, and then a write after a savepoint.
             ("Heap", 749, statistics), ("Heap", 750, "INSERT off 1 flags 0x00, \(table)"),
             ("Transaction", 749, "COMMIT \(time); subxacts: 750"),
             // Only what no standby has either, as in an unlogged table.

@@ -40,7 +40,7 @@ struct ServerHost {
         try DurableFile.createDirectory(directories.runtime)
     }
 
-    /// An order on a server that follows the other, or is followed by it.
+    /// An operation on a server that follows the other, or is followed by it.
     func order(
         on server: PostgresServer,
         source: PostgresServer? = nil,
@@ -167,7 +167,7 @@ struct ServerHost {
         )
     }
 
-    /// Runs a line as a person would, in a shell of root's.
+    /// Runs a line as an operator would, in a shell of root's.
     func byHand(_ line: String) throws -> Program {
         try Program("bash", "-c", Self.closingOthers, "bash", "sh", "-c", "{ \(line); } </dev/null >/dev/null 2>&1")
     }
@@ -176,7 +176,7 @@ struct ServerHost {
     private static let closingOthers =
         #"for file in /proc/$$/fd/*; do file=${file##*/}; [ "$file" -le 2 ] || eval "exec $file>&-"; done; exec "$@""#
 
-    /// An old primary and the one that was promoted in its place; each has orders that the other has not.
+    /// An old primary and the one that was promoted in its place; each has rows that the other lacks.
     func diverged(
         settings: [String: String] = hints,
         alone: Int = 7
@@ -226,7 +226,7 @@ extension Program {
 }
 
 extension DatabaseRejoin {
-    /// As where a person has said what it may replace, or nothing exists only there.
+    /// As where an operator has approved what it may overwrite, or nothing exists only there.
     func mustRun() async throws {
         let refusal = try await run()
         #expect(refusal == nil)

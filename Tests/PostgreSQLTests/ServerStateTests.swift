@@ -5,7 +5,7 @@ import Testing
 
 @testable import PostgreSQL
 
-/// What one look at a real PostgreSQL tells.
+/// What one probe of a real PostgreSQL server reports.
 @Suite(.serialized, aFewAtOnce) struct ServerStateTests {
     private static let server = Result { try PostgresServer(settings: ["max_connections": "20"]) }
 
@@ -55,7 +55,7 @@ import Testing
         #expect(state.isReadOnly && !state.isStandby && state.writing == nil)
     }
 
-    /// A role that only looks is no reason to replace a server that takes orders.
+    /// A read-only role is no reason to replace a server that accepts writes.
     @Test(arguments: [
         "default_transaction_read_only = on", "search_path = trap, pg_catalog",
         "default_transaction_isolation = serializable",
@@ -113,7 +113,7 @@ import Testing
         #expect(try await eventually { try look(server.place()).oldestTransaction ?? .zero > .milliseconds(100) })
     }
 
-    /// Nothing ends the wait of a commit for a standby that is not there, so a look must never wait for one.
+    /// Nothing ends the wait of a commit for a standby that is not there, so a probe must never wait for one.
     @Test func commitsThatWaitForAStandbyAreCounted() async throws {
         let server = try PostgresServer(settings: ["synchronous_standby_names": "nobody"])
         let client = try Client(of: server, "CREATE TABLE orders (id int)")

@@ -31,7 +31,7 @@ import Testing
         return try await eventually { try standby.execute("SELECT pg_last_wal_receive_lsn() >= '\(end)'") == "t" }
     }
 
-    /// PostgreSQL pauses such a standby, and shuts it down when it is promoted, or when a person resumes it.
+    /// PostgreSQL pauses such a standby, and shuts it down when it is promoted, or when an operator resumes it.
     @Test(arguments: [false, true]) func lowerSettingsThanAtTheSourceAreRaised(hasShutDown: Bool) async throws {
         let source = try PostgresServer()
         try source.execute("CREATE TABLE orders (number int)")

@@ -170,7 +170,7 @@ import Testing
         #expect(refusal { try send(["INSERT INTO parts VALUES (2)"], to: server, as: "shop") } == readOnly)
     }
 
-    /// An order that was held up finds out what was closed meanwhile, whatever transactions are like there by default.
+    /// A delayed request finds out what was closed meanwhile, whatever transactions are like there by default.
     @Test(arguments: [
         "default_transaction_isolation = 'repeatable read'", "default_transaction_isolation = 'serializable'",
     ])

@@ -28,7 +28,7 @@ import Testing
         try TableFenceSetup(at: server.place()).install(for: "shop", operatedBy: "agent") { Issue.record("\($0)") }
     }
 
-    // The limit of an order is long: a busy machine must not be taken for a server that is away.
+    // The request timeout is long: a busy machine must not be taken for a server that is away.
     private func fence(of server: PostgresServer, limit: String = "30s") throws -> PostgresFence {
         let file = "\(server.port).dsn"
         try scratch.write(file, server.place(user: "agent"))
@@ -103,7 +103,7 @@ import Testing
         #expect(try TableFenceSetup(at: server.place()).look().tablesWithout.isEmpty)
     }
 
-    /// What was checked before a savepoint is checked again after the way back to it.
+    /// What was checked before a savepoint is checked again after a rollback to it.
     @Test func writeAfterASavepointIsCheckedAtCommitToo() async throws {
         let (server, fence) = try guarded()
         #expect(await fence.open(until: clock.instant + .seconds(60)))
@@ -140,7 +140,7 @@ import Testing
         #expect(refusal { try old.execute("INSERT INTO orders VALUES (1)") } == readOnly)
     }
 
-    /// An order may be held up on its way until the fence has closed.
+    /// A request may be delayed until the fence has closed.
     @Test func orderFromBeforeTheFenceClosedPermitsNothing() async throws {
         let (server, _) = try guarded()
         let place = server.place(user: "agent")

@@ -1,4 +1,4 @@
 import TestSupport
 
-/// Stories and fingerprints, which a person reviews.
+/// Stories and fingerprints, to be reviewed in diffs.
 let golden = Golden()

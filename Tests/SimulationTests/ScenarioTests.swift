@@ -4,7 +4,7 @@ import TestSupport
 
 @testable import Simulation
 
-/// The ways to fail that have names (F1 to F15): each comes as expected, and its story is the one that people have read.
+/// The named failure modes (F1 to F15): each ends as expected, and its timeline matches the golden file.
 @Suite("Scenarios")
 struct ScenarioTests {
     @Test(arguments: try names())

@@ -29,7 +29,7 @@ import Testing
             try await store.leave(left, by: scene.process)
             var snapshot = try await scene.snapshot
             let journal = try await scene.journal
-            // Where its controller stands is known to a process only, and told again by the next one.
+            // Where its controller stands is known to a process only, and reported again by the next one.
             snapshot.places = [:]
             try await store.close()
 

@@ -94,7 +94,7 @@ struct Scene: Sendable {
         )
     }
 
-    /// Expects that an act is refused because a condition does not hold, and that board and journal are as before.
+    /// Expects that an operation is refused because a condition does not hold, and that snapshot and journal are as before.
     func expectRefused(
         saying words: String = "",
         sourceLocation: SourceLocation = #_sourceLocation,

@@ -106,7 +106,7 @@ import Testing
         }
     }
 
-    /// The leader of the next minutes needs some room, and somebody's log has taken the rest.
+    /// The leader of the next minutes needs some disk space, and somebody's log has taken the rest.
     @Test func aFailoverIsRecordedOnAFullDisk() async throws {
         try await withDirectory { mount in
             try run("/bin/mount", "-t", "tmpfs", "-o", "size=24m", "holdfast-test", mount.path)

@@ -95,7 +95,7 @@ final class Loopback {
     }
 }
 
-/// Sits between the network and TLS and cuts the connection when told, so that no farewell goes out.
+/// Sits between the network and TLS and cuts the connection on demand, so that no close_notify goes out.
 final class Scissors: ChannelOutboundHandler {
     typealias OutboundIn = ByteBuffer
 

@@ -1,4 +1,4 @@
-/// Waits until something holds; false if it does not within the time. It looks less often the longer it takes: what
+/// Waits until something holds; false if it does not within the time. It polls less often the longer it takes: what
 /// it waits for needs the machine too.
 package func eventually(
     within limit: Duration = .seconds(60),

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Files with what is expected, which a person reviews; `REWRITE=1` writes them anew.
+/// Expected output, to be reviewed in diffs; `REWRITE=1` regenerates it.
 package struct Golden: Sendable {
     package let folder: URL
 

@@ -15,7 +15,7 @@ package final class LocalAWS: Sendable {
     private let process: Process
     private let input: FileHandle
     private let output: FileHandle
-    /// Held from an order until its answer, so that there is only one at a time.
+    /// Held from a command until its response, so that there is only one at a time.
     private let turn = Mutex(())
 
     /// - Throws: what it says instead of starting.

@@ -10,7 +10,7 @@ package struct SmallDisk {
         try #require(mount.status == 0, "\(mount.output)")
     }
 
-    /// Leaves no room on it.
+    /// Fills it completely.
     package func fill() throws { _ = try Program("sh", "-c", "cat /dev/zero > $0/filler", path) }
 
     package func remove() { _ = try? Program("umount", "--lazy", path) }

@@ -87,7 +87,7 @@ package struct ContentClient: Sendable {
         }
     }
 
-    /// Asks whether the bucket is there. This and the next one have no patience.
+    /// Asks whether the bucket is there. This and the next one do not retry.
     func checkAccess() async throws(AWSFailure) { _ = try await client.ask(bucket.readingVersioning, refusal: refusal) }
 
     /// Refuses a bucket that keeps no versions.

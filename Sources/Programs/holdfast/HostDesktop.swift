@@ -36,7 +36,7 @@ enum HostDesktop {
     }
 
     /// Every user can read the arguments of a program, so the browser gets a file that leads to the address and only its owner can read.
-    /// Where any of this fails, people have the printed address.
+    /// Where any of this fails, the user still has the printed address.
     static func open(_ address: String) {
         let variables = ProcessInfo.processInfo.environment
         guard variables["DISPLAY"] ?? variables["WAYLAND_DISPLAY"] != nil, variables["SSH_CONNECTION"] == nil else {

@@ -21,7 +21,7 @@ struct AgentOnAWS {
     /// - Parameters:
     ///   - section: a part of agent.yaml.
     ///   - words: what the program is to do.
-    ///   - step: for which step of an execution; `nil` where a person runs it.
+    ///   - step: for which step of an execution; `nil` where an operator runs it.
     ///   - environment: the step's parameters.
     /// - Returns: what it has done.
     /// - Throws: where it cannot be started.

@@ -9,7 +9,7 @@ import Testing
 @testable import Host
 
 /// The real programs: a controller that grants, and an agent under a supervisor that obeys the unit that is shipped, around a
-/// writer that writes while its door is open.
+/// writer that writes while its gate is open.
 final class World: Sendable {
     /// What agent.yaml promises.
     static let fenceTimeout = Duration.seconds(7)
@@ -27,7 +27,7 @@ final class World: Sendable {
         mark = ("HOLDFAST_TEST", scratch.path)
     }
 
-    /// Runs the body between making a world and ending all that runs in it.
+    /// Sets up a testbed, runs the body, and stops every process in the testbed.
     static func with(_ body: (World) async throws -> Void) async throws {
         let world = try World()
         try await withThrowingTaskGroup(of: Void.self) { group in
@@ -165,14 +165,14 @@ final class World: Sendable {
 
     var lastWrite: Instant { writes.last ?? .boot }
 
-    /// Whether the writer lives and found its door open when it looked last.
+    /// Whether the writer is alive and found its gate open at its last check.
     var isWritten: Bool {
         let pid = scratch.text("writer.pid").flatMap { pid_t($0) }
         return pid.flatMap { ProcessEntry(pid: $0) }?.isAlive == true
             && lines(of: "writes").last.map { $0 != "shut" } == true
     }
 
-    /// When the fence was told to close.
+    /// When the fence was asked to close.
     var closings: [Instant] {
         lines(of: "closings").compactMap { Double($0) }.map { Instant(sinceBoot: .seconds($0)) }
     }

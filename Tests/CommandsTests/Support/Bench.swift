@@ -16,7 +16,7 @@ final class Bench: Sendable {
 
     let folder = NSTemporaryDirectory() + "holdfast-cli-\(UUID().uuidString)"
     private let links: [FakeController]
-    /// Reached only by who is told where they are.
+    /// Reachable only by a client that has their addresses.
     private let others: [FakeController]
     private let journal: any StoppedJournal
     private let backups: any Backups

@@ -17,7 +17,7 @@ final class FakeTerminal: CommandTerminal {
     let size = ScreenSize(columns: 100, rows: 30)
     private let state: Mutex<State>
 
-    /// A terminal or a pipe; `keys` is what each look at the keyboard finds, one after the other. After the `lines` the input ends.
+    /// A terminal or a pipe; `keys` is what each keyboard poll returns, one after the other. After the `lines` the input ends.
     init(isInteractive: Bool = false, keys: [[UInt8]] = [], lines: [String] = [], outputFailure: String? = nil) {
         self.outputFailure = outputFailure
         self.isInteractive = isInteractive

@@ -1,4 +1,4 @@
 import TestSupport
 
-/// What people see, which a person reviews.
+/// User-facing output, to be reviewed in diffs.
 let golden = Golden(below: "../Golden")

@@ -1,7 +1,7 @@
 import Domain
 import OperatorAPI
 
-/// Views as a controller in trouble gives them.
+/// Views as a controller returns them during an incident.
 enum Samples {
     static let now = FakeTime.start
 

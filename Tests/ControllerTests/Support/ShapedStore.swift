@@ -5,7 +5,7 @@ import Synchronization
 /// A store whose reads a test bends; everything else is the store behind it.
 final class ShapedStore: CoordinationStore {
     private let behind: any CoordinationStore
-    /// Tells of no change of the board.
+    /// Publishes no snapshot changes.
     private let isDeaf: Bool
     private let hidden = Mutex<JournalPosition?>(nil)
     private let refusal = Mutex<PortError?>(nil)

@@ -48,7 +48,7 @@ final class TestGateway: AgentGateway {
     }
 }
 
-/// Notes what people are told.
+/// Records notifications.
 final class RecordingNotifier: Notifier, NotifierFactory, AcknowledgementReader {
     private let state = Mutex<[Notification]>([])
 
@@ -90,7 +90,7 @@ struct NoPlans: PlanParser {
     }
 }
 
-/// Notes what the service manager is told.
+/// Records the messages to the service manager.
 final class RecordingManager: ServiceManager {
     private let state = Mutex<[String]>([])
 

@@ -28,7 +28,7 @@ struct CheckTimesTests {
         return machine
     }
 
-    /// When the check is begun, of ticks every 100 ms, if each look takes so long.
+    /// When the check starts, with a tick every 100 ms and the given probe duration.
     private func beginnings(lookTakes seconds: [Double]) -> [Double] {
         var machine = agent(check)
         var begun: [Double] = [0]
@@ -58,7 +58,7 @@ struct CheckTimesTests {
         #expect(beginnings(lookTakes: [0.1, 3.5, 0.1, 0.1, 0.1]) == [0, 1, 4.5, 5.5, 6.5])
     }
 
-    /// People wait for what an hourly check says, and what it asks has its limits.
+    /// Operators wait for an hourly check's result, and the service that it queries has rate limits.
     @Test func slowChecksBeginSoonButNotOnAllAgentsAtOnce() {
         var hourly = check
         hourly.every = .seconds(3600)

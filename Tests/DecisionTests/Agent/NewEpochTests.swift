@@ -2,7 +2,7 @@ import AgentCore
 import Domain
 import Testing
 
-/// Clients wait for the first lease of a new epoch, so its guardian does not wait for its next report.
+/// Clients wait for the first lease of a new epoch, so its lease holder does not wait for its next report.
 struct NewEpochTests {
     private func fencedAgent() -> AgentMachine {
         let fence = FenceDescription(application: Sample.application, kind: "test", bound: .seconds(1))

@@ -5,7 +5,7 @@ import Testing
 /// A message that comes late to an agent tells of an earlier time, and counts for nothing (rule S3;
 /// safety contract, 3.1 rule 1).
 struct StaleMessageTests {
-    /// It has had an order of term 7, and knows epoch 5.
+    /// It has received a request of term 7, and knows epoch 5.
     private let machine = AgentMachine(
         AgentSettings(
             id: "west-1",

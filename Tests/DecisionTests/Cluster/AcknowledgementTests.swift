@@ -56,7 +56,7 @@ struct AcknowledgementTests {
         #expect(try Self.outage(token: false).cluster.questionsForAcknowledgements == 0)
     }
 
-    /// The pager was not told the end of earlier trouble, so that it adds the new page to that.
+    /// The earlier incident was never resolved at the pager, so the pager merges the new page into it.
     @Test func anAcknowledgementOfEarlierTroubleDoesNotCount() throws {
         let (cluster, incident) = try Self.outage()
         cluster.acknowledgements = [Acknowledgement(by: "Jane Smith", at: incident.openedAt + .seconds(-600))]

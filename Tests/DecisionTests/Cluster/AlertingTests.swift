@@ -3,7 +3,7 @@ import Domain
 import Testing
 import TestSupport
 
-/// Who is told what and when, while customers are without the application.
+/// Who is notified of what, and when, during an outage.
 @Suite struct AlertingTests {
     private static let customers = Announcement(
         channel: "status-page",

@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// Backups that are not in order are told of while there is time, and hold nothing when there is none.
+/// Faulty backups are reported early, and never block a failover.
 @Suite struct BackupTests {
     private static func cluster(
         measures: CheckDefinition.Measure? = nil,
@@ -82,7 +82,7 @@ import Testing
         #expect(cluster.epoch == 1, "20 minutes are more than the objective")
     }
 
-    /// People were told of their age; that is over, and now they are gone.
+    /// Their age was paged and resolved; now they are missing.
     @Test func otherFaultsOfBackupsArePagedToo() throws {
         let cluster = Self.cluster(measures: .replicationLag)
         cluster.backups.loss = 1200

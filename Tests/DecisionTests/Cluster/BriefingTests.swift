@@ -39,7 +39,7 @@ import Testing
         #expect(cluster.briefing?.service == .served)
     }
 
-    /// A real run gives other times in every text. So each scenario names the golden file that has the same trouble.
+    /// A real run gives other times in every text. So each scenario names the golden file that has the same incident.
     @Test func everyScenarioOfTheLaboratoryHasItsReviewedText() throws {
         let (stories, briefings) = ("Tests/SimulationTests/Scenarios", "Tests/DecisionTests/Cluster/Briefings")
         let texts = [

@@ -2,7 +2,7 @@ import AgentCore
 import Domain
 import Runbook
 
-/// The hosts: what happens to them, and what their agents' machines order.
+/// The hosts: what happens to them, and the effects of their agents' state machines.
 extension Cluster {
     func addAgent(
         _ id: AgentID,

@@ -2,7 +2,7 @@ import Decision
 import Domain
 import OperatorAPI
 
-/// What a test asks of the world, and what a person asks of the controller.
+/// Queries of the simulated environment, and operator requests to the controller.
 extension Cluster {
     /// Regions with a host on which a write may get through now.
     var writableRegions: Set<RegionID> { Set(agents.values.filter { $0.mayWrite && $0.isUp }.map(\.region)) }

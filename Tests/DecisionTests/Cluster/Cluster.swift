@@ -5,7 +5,7 @@ import Runbook
 import TestSupport
 import Testing
 
-/// A whole cluster on a virtual clock: real machines, the rules of the coordination store, and a world that a test can break.
+/// A whole cluster on a virtual clock: real machines, the rules of the coordination store, and an environment that a test can break.
 final class Cluster {
     private(set) var now = Instant(sinceBoot: .seconds(1000))
     /// Sorted by time; equal times in the order of scheduling.
@@ -14,7 +14,7 @@ final class Cluster {
     let controllerID: ControllerID = "c1"
     private(set) var store: CoordinationState
     private(set) var controller: ControllerMachine
-    /// The same machine, kept from resting: it looks at everything at every tick, and has to come to the same.
+    /// The same machine with idling disabled: it evaluates everything at every tick, and must reach the same result.
     private var sleepless: ControllerMachine
     private(set) var journal: [JournalRecord] = []
     private var process: ControllerProcess
@@ -50,7 +50,7 @@ final class Cluster {
     /// Regions whose agents the controller does not hear.
     var deaf: Set<RegionID> = []
 
-    /// What was done in the outside world, in order.
+    /// The external side effects, in order.
     var deeds: [String] = []
     private(set) var dnsRegion: RegionID?
     var dnsClockAhead = Duration.zero
@@ -61,7 +61,7 @@ final class Cluster {
     /// What a repair makes of it, if it makes anything of it.
     var repairedDNS: DNSObservation?
     private(set) var pages: [Notification] = []
-    /// The pages among them, as people get them.
+    /// The pages among them, as operators get them.
     private(set) var shown: [Notification] = []
     /// What has arrived, with its time and channel.
     private(set) var told: [(at: Timestamp, channel: ChannelID, notification: Notification)] = []

@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// People are told what an order does to customers.
+/// Operators see how a command affects customers.
 @Suite struct ConsequenceTests {
     private static func drain(_ agent: AgentID, _ cluster: Cluster) -> String? {
         cluster.ask(.drain(agent: agent, reason: "new kernel"))?.message
@@ -31,7 +31,7 @@ import Testing
         #expect(message == "would move app to b; a is healthy: holdfast switchover app would wait for its last writes")
     }
 
-    /// Not when it was confirmed: people compare the time to recover with their objective.
+    /// Not when it was confirmed: operators compare the time to recover with their objective.
     @Test func troubleCountsFromTheFirstBadSign() throws {
         let cluster = Cluster.healthy()
         let killed = cluster.wall

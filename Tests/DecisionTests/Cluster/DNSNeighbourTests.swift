@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// Records that the plan forgets, at names that it moves: people are told, and a failover goes on.
+/// Records that the plan forgets, at names that it moves: operators are notified, and a failover goes on.
 @Suite struct DNSNeighbourTests {
     private static let address = DNSNeighbour(name: "shop.example.com.", type: "AAAA", values: ["2001:db8:a::1"])
     private static let service = DNSNeighbour(name: "shop.example.com.", type: "HTTPS", values: ["192.0.2.1"])

@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// What people are told of records that do not say what the committed epoch says.
+/// Notifications about DNS records that do not match the committed epoch.
 @Suite struct DNSWatchTests {
     private static let drifted = DNSObservation.drifted(["a record is gone"])
     private static let unseen = DNSObservation.unseen("no answer in time")
@@ -19,7 +19,7 @@ import Testing
         return cluster
     }
 
-    /// How each of these looks is told of, one after the other.
+    /// The notifications for each of these observations in turn.
     private static func told(_ sights: [DNSObservation], restartingAfter restart: Int? = nil) -> [Notification
         .Severity?]
     {
@@ -28,7 +28,7 @@ import Testing
             if index == restart { cluster.restartController() }
             cluster.dns = sight
             let before = cluster.pages.count
-            // It looks every ten seconds.
+            // It polls every ten seconds.
             cluster.run(for: .seconds(10))
             return cluster.pages.dropFirst(before).last?.severity
         }

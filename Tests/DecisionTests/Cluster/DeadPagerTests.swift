@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// People who cannot be told are told later; that they could not be told stands in the journal.
+/// Undeliverable pages are sent later, and the delivery failure is journalled.
 @Suite struct DeadPagerTests {
     private static func failures(in cluster: Cluster) -> [String] {
         cluster.journal.compactMap {
@@ -88,7 +88,7 @@ import Testing
         #expect(cluster.pages.isEmpty, "what was never paged is not resolved either")
     }
 
-    /// Two regions are lost, people are paged, and while the pager is away both come back.
+    /// Two regions are lost, operators are paged, and while the pager is away both come back.
     private static func healedWithoutPager(_ failure: DeliveryFailure) throws -> Cluster {
         let cluster = Cluster.healthy()
         cluster.kill("b")

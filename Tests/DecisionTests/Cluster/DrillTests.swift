@@ -170,7 +170,7 @@ import Testing
         #expect(cluster.happened { if case .dns(.adopted) = $0 { true } else { false } } && cluster.outcomes.isEmpty)
     }
 
-    // MARK: Telling people
+    // MARK: Notifications
 
     @Test func oneThatFailsPagesAndTheNextThatSucceedsEndsTheTrouble() throws {
         let cluster = Cluster.drilled()
@@ -222,7 +222,7 @@ extension Plan {
     /// Between the plan and the first one, and between any two of several applications.
     fileprivate static let drillDistance = Duration.seconds(20)
 
-    /// The example with a runbook that restores a backup in `b`, and looks at it; `ready` counts for the verdict.
+    /// The example with a runbook that restores a backup in `b`, and checks it; `ready` counts for the verdict.
     fileprivate static func drilled(in region: RegionID = "b") -> Plan {
         var plan = Plan.example()
         plan.checks[1].isCritical = true

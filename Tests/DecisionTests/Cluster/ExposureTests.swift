@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// People hear that a failure would cost too much before there is one.
+/// Operators are warned before a failure that it would lose too much data.
 @Suite struct ExposureTests {
     private static func cluster(lag: Double = 1) -> Cluster {
         var plan = Plan.measured()
@@ -67,7 +67,7 @@ import Testing
         #expect(Self.pages(cluster).first?.title.contains("an unknown amount") == true)
     }
 
-    /// Its own trouble is told of, and a standby of a source that is gone falls behind.
+    /// Its own failure is reported, and a standby of a source that is gone falls behind.
     @Test func aRegionThatIsInTroubleIsNotPagedAboutForThatToo() {
         let cluster = Self.cluster()
         #expect(cluster.ask(.freeze(application: nil, reason: "hands off", duration: nil))?.outcome == .done)

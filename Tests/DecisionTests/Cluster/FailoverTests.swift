@@ -46,7 +46,7 @@ struct FailoverTests {
         #expect(cluster.epoch == 1)
     }
 
-    /// Nothing warned the person who applied the plan.
+    /// Nothing warned the operator who applied the plan.
     @Test func whoIsPagedAboutAFailureJustAfterAPlanLearnsThatTheFailoverIsTheirs() {
         let cluster = Cluster.healthy()
         cluster.apply(.example())
@@ -234,7 +234,7 @@ struct FailoverTests {
         )
     }
 
-    /// Rule 8: nothing is granted, people learn who says it, and a drain is the way on.
+    /// Rule 8: nothing is granted, operators learn who says it, and a drain is the remedy.
     @Test func anAgentThatClaimsALaterEpochIsNamedAndItsDrainLetsGrantsGoOn() throws {
         let cluster = Cluster.healthy()
         let lease = LeaseReport(application: "app", highestEpoch: 9, fencedSince: 1, remaining: nil, margin: 0)

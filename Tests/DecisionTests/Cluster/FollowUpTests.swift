@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// What people have promised is not forgotten, and plans are reviewed.
+/// Post-incident action items are tracked, and plans are reviewed.
 @Suite struct FollowUpTests {
     private static let day = Duration.seconds(86_400)
 

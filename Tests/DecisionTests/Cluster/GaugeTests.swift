@@ -73,7 +73,7 @@ import Testing
         #expect(cluster.ask(.move(order))?.outcome == .done)
     }
 
-    /// What people accept by an old figure would be refused.
+    /// A loss accepted on the basis of an outdated figure would be refused.
     @Test func aHeldFailoverIsShownWithTheLossOfNow() throws {
         let cluster = Self.cluster()
         func loss() throws -> String {
@@ -90,7 +90,7 @@ import Testing
         #expect(first.contains("33m") && second.contains("1h6m"), "\(first), then \(second)")
     }
 
-    /// A region that is lost writes nothing more: people may take their time.
+    /// A region that is lost writes nothing more: operators may take their time.
     @Test func thePossibleLossStopsGrowingWithTheLastLease() throws {
         var plan = Plan.measured(mode: .approval)
         plan.objectives.rpo = .seconds(60)

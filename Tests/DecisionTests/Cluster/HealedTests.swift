@@ -20,7 +20,7 @@ import Testing
         #expect(cluster.verdict("a") == .healthy)
     }
 
-    /// When a proposal is given up, the guardians that it had fenced are fenced for a moment without one.
+    /// When a proposal is given up, the lease holders that it had fenced are fenced for a moment without one.
     @Test func guardiansThatAreStillFencedMoveNothing() throws {
         var plan = Plan.example()
         plan.detection.recover = .seconds(120)

@@ -29,7 +29,7 @@ import Testing
         )
     }
 
-    /// The lines that people are shown of the first execution.
+    /// The output lines shown for the first execution.
     private static func output(_ cluster: Cluster) -> [String]? {
         guard case .execution(_, let output, _)? = cluster.ask(.execution("app-1", outputFrom: 0))?.body else {
             return nil

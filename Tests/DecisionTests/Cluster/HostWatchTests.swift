@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// What runs out on hosts gets to people before a failover needs it.
+/// Resource shortages on hosts are paged before a failover needs the resource.
 @Suite struct HostWatchTests {
     private static func titles(_ cluster: Cluster, _ severity: Notification.Severity, _ words: String) -> [String] {
         cluster.pages.filter { $0.severity == severity && $0.title.contains(words) }.map(\.title)

@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// An order with a key is carried out once, whichever leader gets it.
+/// A command with an idempotency key runs once, whichever leader gets it.
 @Suite struct IdempotencyKeyTests {
     private static let key = IdempotencyKey(by: "ada", text: "k", order: "promise")
     private static let promise = OperatorCommand.promise(

@@ -12,9 +12,9 @@ struct LeaderBench {
     private var now = Instant(sinceBoot: .seconds(1000))
     private(set) var records: [JournalEvent] = []
     private(set) var pages: [Notification] = []
-    /// What people were told without the store.
+    /// The notifications sent without the store.
     private(set) var cries: [Notification] = []
-    /// The versions of the controller set before which nothing is granted any more, as the store was told.
+    /// The versions of the controller set before which nothing is granted any more, as reported to the store.
     private(set) var endsTold: [ControllerSetVersion] = []
     private(set) var published: Publication?
     private var answers: [OperatorAnswer] = []

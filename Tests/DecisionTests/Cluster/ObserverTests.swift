@@ -3,9 +3,9 @@ import Testing
 
 @testable import Decision
 
-/// Some agents of a large region look at the others for all of it (safety contract, 3.3).
+/// Some agents of a large region probe the other regions on its behalf (safety contract, 3.3).
 @Suite struct ObserverTests {
-    /// Region b has 46 agents, which have had time to learn who looks.
+    /// Region b has 46 agents, which have had time to learn which of them are observers.
     private static func large(_ mode: Scenario.Mode = .automatic) -> Cluster {
         let cluster = Cluster.healthy(.example(mode: mode))
         for number in 3...46 { cluster.addAgent(AgentID("b\(number)"), in: "b") }
@@ -13,7 +13,7 @@ import Testing
         return cluster
     }
 
-    /// The agents of region b that look at others each time: twice a second. The rest does so every third time.
+    /// The agents of region b that probe other regions in every round: twice a second. The rest does so every third time.
     private static func observers(_ cluster: Cluster) -> Set<AgentID> {
         cluster.outsideLooks = [:]
         cluster.run(for: .seconds(12))
@@ -40,7 +40,7 @@ import Testing
         #expect(Self.observers(cluster) == after)
     }
 
-    /// Their successors know that the region was up: all agents look at it now and then.
+    /// Their successors know that the region was up: all agents probe it occasionally.
     @Test func aFailoverComesThoughMostObserversAreLostWithTheRegion() throws {
         let cluster = Self.large()
         for agent in Self.observers(cluster).sorted().prefix(8) { cluster.kill(agent: agent) }
@@ -71,7 +71,7 @@ import Testing
         #expect(cluster.verdict("a") == .failed)
     }
 
-    /// While most of the region is silent, what the observers see may be their own trouble.
+    /// While most of the region is silent, what the observers see may be their own fault.
     @Test func theyDoNotSpeakForARegionThatIsMostlySilent() {
         let cluster = Self.large(.approval)
         let observers = Self.observers(cluster)
@@ -83,7 +83,7 @@ import Testing
         #expect(cluster.verdict("a") == .unknown)
     }
 
-    /// Who looks seldom tells for minutes of one look that was not possible: no one is to be paged for that.
+    /// An agent that probes rarely reports one failed probe for minutes; that must not page anyone.
     @Test func onlyObserversTellOfTroubleWithOthers() {
         var view = AgentView(id: "b1", region: "b", waitingSince: .at(0))
         let check = CheckReport(

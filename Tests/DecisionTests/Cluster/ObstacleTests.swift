@@ -162,7 +162,7 @@ import Testing
         #expect(!cluster.pages.map(\.title).contains(Self.title))
     }
 
-    /// People know that the old region is down: they were paged about that.
+    /// Operators know that the old region is down: they were paged about that.
     @Test func afterAFailoverTheLostRegionIsNoSecondPage() throws {
         let cluster = Cluster.healthy()
         cluster.kill("a")
@@ -204,7 +204,7 @@ import Testing
         cluster.apply(other)
         cluster.run(for: .seconds(600))
         #expect(cluster.pages.map(\.title) == ["other: a failover would not succeed now"])
-        // The end of the trouble does not wait for an application that is frozen.
+        // The end of the incident does not wait for an application that is frozen.
         _ = cluster.ask(.freeze(application: "app", reason: "new disks", duration: nil))
         cluster.restartController()
         cluster.run(for: .seconds(60))

@@ -4,7 +4,7 @@ import OperatorAPI
 import Runbook
 import Testing
 
-/// Whoever asks whether all is ready, tries a dry run or orders a planned move gets the same answer.
+/// Whoever asks whether all is ready, tries a dry run or requests a planned move gets the same answer.
 @Suite struct OneAnswerTests {
     private struct Case: CustomTestStringConvertible, Sendable {
         var testDescription: String

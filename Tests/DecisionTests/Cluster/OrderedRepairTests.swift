@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// `holdfast run`: a person starts a scenario that moves nothing (safety contract, 3.2).
+/// `holdfast run`: an operator starts a scenario that moves nothing (safety contract, 3.2).
 @Suite struct OrderedRepairTests {
     private static func plan(mode: Scenario.Mode = .automatic) -> Plan {
         var plan = DegradedScenarioTests.plan

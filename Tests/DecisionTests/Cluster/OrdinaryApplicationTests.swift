@@ -72,7 +72,7 @@ import Testing
 
     @Test func aSlowFenceInTheOldRegionPagesNoOne() throws {
         let site = Site { $0.detection.lease.fenceTimeout = .seconds(12) }
-        // The votes wait for the lease of the other guardian, long after the application was fenced.
+        // The votes wait for the lease of the other lease holder, long after the application was fenced.
         site.cluster.agents["a2"]?.fenceTakes = .seconds(12)
         try site.move(.switchover)
         try site.run(atMost: .seconds(140)) { site.ending("app-1") == .succeeded }

@@ -1,7 +1,7 @@
 import Domain
 
 extension Plan {
-    /// Regions a (active), b (standby) and c (witness); a hook, then DNS, then a look.
+    /// Regions a (active), b (standby) and c (witness); a hook, then DNS, then a verification.
     static func example(mode: Scenario.Mode = .automatic) -> Plan {
         Plan(
             application: "app",
@@ -67,7 +67,7 @@ extension Plan {
         example(mode: mode).adding("lag", "hook", measures: .replicationLag)
     }
 
-    /// The example with a database, which only agents with its hooks can look at.
+    /// The example with a database, which only agents with its hooks can probe.
     static func withDatabase() -> Plan { example().adding("db", "postgres", with: ["database": "main"]) }
 
     /// With one more check, which runs as often as the others.

@@ -15,7 +15,7 @@ import Testing
         return plan
     }
 
-    /// The same, and a person has to agree before the fence.
+    /// The same, and an operator has to approve before the fence.
     private static func asking(_ plan: Plan = plan) -> Plan {
         var plan = plan
         let question = Action(uses: "approval", with: ["question": "go on?"])

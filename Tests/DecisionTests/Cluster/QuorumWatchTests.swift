@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// Safety contract, 3.5: people hear of it when nothing can be decided, and the journal has it afterwards.
+/// Safety contract, 3.5: operators are paged when nothing can be decided, and the journal has it afterwards.
 struct QuorumWatchTests {
     private func bench() -> LeaderBench {
         var bench = LeaderBench()
@@ -75,7 +75,7 @@ struct QuorumWatchTests {
         #expect(view.undecided.map { $0.since < view.at } == true)
     }
 
-    /// People are paged later. Until then, no client may be sent to a leader that may be dead.
+    /// Operators are paged later. Until then, no client may be sent to a leader that may be dead.
     @Test func aSilentStoreLeavesTheLeaderUnknownAfterSomeSeconds() throws {
         var bench = bench()
         bench.run(for: .seconds(4))

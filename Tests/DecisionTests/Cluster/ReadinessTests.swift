@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// What the next failover will need of a controller is tried by day, and people hear of what is missing.
+/// What the next failover will need of a controller is tested beforehand, and anything missing is reported.
 @Suite struct ReadinessTests {
     private static let title = "controller c1 is not ready for a failover"
     private static let key = Shortfall(

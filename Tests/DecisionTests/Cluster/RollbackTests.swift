@@ -57,7 +57,7 @@ import Testing
         try expectRollback(of: cluster)
     }
 
-    /// It was promoted, holds a lease, and cannot be told anything.
+    /// It was promoted, holds a lease, and is unreachable.
     @Test func aTargetThatIsOnlyCutOffNeverWritesBesideTheOldPrimary() throws {
         let cluster = try Self.moving(until: "dns")
         cluster.isolate("b")

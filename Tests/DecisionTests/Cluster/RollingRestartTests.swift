@@ -105,7 +105,7 @@ struct RollingRestartTests {
         #expect(!cluster.happened { if case .failover(.proposalClosed) = $0 { true } else { false } })
     }
 
-    /// It has heard nothing of the board yet, so that no keeper has taken over what was left.
+    /// It has received no snapshot yet, so that no grantor has taken over what was left.
     @Test func aProcessThatStopsEarlyLeavesInheritedGrantsAgain() {
         let terms = LeaseTerms(ttl: .seconds(300), fenceTimeout: .seconds(2))
         let guardian = AgentProcess(agent: "a-1", process: 3)

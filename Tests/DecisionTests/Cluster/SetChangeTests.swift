@@ -3,9 +3,9 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// Rule 7 as people order it and leaders carry it out.
+/// Rule 7 as operators request it and leaders carry it out.
 struct SetChangeTests {
-    /// `c1` leads `c1`, `c2` and `c3`; `c4` and `c5` run too. The guardian of `a` holds grants of the given ones.
+    /// `c1` leads `c1`, `c2` and `c3`; `c4` and `c5` run too. The lease holder of `a` holds grants of the given ones.
     private func bench(granting: [ControllerID] = ["c1", "c2", "c3", "c4", "c5"]) -> LeaderBench {
         var bench = LeaderBench()
         bench.say(Dictionary(uniqueKeysWithValues: ["c1", "c2", "c3", "c4", "c5"].map { ($0, .healthy) }))

@@ -4,7 +4,7 @@ import OperatorAPI
 import Runbook
 import Testing
 
-/// Something that wakes people, caused in a cluster that is well.
+/// A fault that pages the on-call, injected into a healthy cluster.
 struct Trouble: Sendable, CustomTestStringConvertible {
     let testDescription: String
     var plan = Plan.measured()

@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// What agents find out about their own hosts gets to people.
+/// Problems that agents find on their own hosts reach operators.
 @Suite struct UnwellHostTests {
     private static func pages(_ cluster: Cluster, _ severity: Notification.Severity, _ words: String) -> Int {
         cluster.pages.count { $0.severity == severity && $0.title.contains(words) }
@@ -122,7 +122,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(10)) { Self.pages(cluster, .resolved, words) == 1 })
     }
 
-    /// One agent of a region reports on its database. If none does, people are paged.
+    /// One agent of a region reports on its database. If none does, operators are paged.
     @Test func aCheckOfADatabaseConcernsOnlyAgentsThatHaveIt() throws {
         let hook = DatabaseEngine.postgres.hook(.promote, for: "main")
         let cluster = Cluster.healthy(.withDatabase(), more: ["a2": [hook], "b2": [hook]])

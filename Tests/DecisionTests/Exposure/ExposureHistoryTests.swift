@@ -5,7 +5,7 @@ import Testing
 
 @testable import Decision
 
-/// What the journal is told of exposure, and what can be read from it later.
+/// What the journal records about exposure, and what can be read from it later.
 @Suite struct ExposureHistoryTests {
     /// The fold of a journal that only tells of plans and hours.
     private struct Memory {
@@ -22,7 +22,7 @@ import Testing
             }
         }
 
-        /// Looks for so long, every ten seconds, and tells of every hour that is over.
+        /// Samples every ten seconds for the duration, and records each completed hour.
         mutating func look(for duration: Duration, _ loss: (ApplicationID) -> Duration?) {
             for _ in 0..<Int(duration.components.seconds / 10) {
                 let sights = cluster.applications.keys.map {

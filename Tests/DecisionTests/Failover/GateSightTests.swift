@@ -3,7 +3,7 @@ import Domain
 import OperatorAPI
 import Testing
 
-/// What the gates look at in a whole cluster (safety contract, 3.2).
+/// The inputs of the gates in a whole cluster (safety contract, 3.2).
 @Suite struct GateSightTests {
     /// A region that is lost must not keep everybody from the one that it cannot see.
     @Test func howTheSourceSeesTheTargetDoesNotCount() throws {

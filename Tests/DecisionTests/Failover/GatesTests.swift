@@ -4,7 +4,7 @@ import Testing
 
 @testable import Decision
 
-/// The gates one by one (safety contract, 3.2): what closes each, and what a person's order passes.
+/// The gates one by one (safety contract, 3.2): what closes each, and what a manual move overrides.
 @Suite struct GatesTests {
     /// Something that closes one gate and no other.
     struct Hindrance: CustomTestStringConvertible, Sendable {

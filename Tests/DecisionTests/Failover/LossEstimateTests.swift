@@ -10,7 +10,7 @@ import Testing
     private struct Databases {
         private var primary = AgentView(id: "a1", region: "a", waitingSince: .boot)
         private var standby = AgentView(id: "b1", region: "b", waitingSince: .boot)
-        /// It looks at the primary too, and guards nothing.
+        /// It probes the primary too, and guards nothing.
         private var lookout = AgentView(id: "a2", region: "a", waitingSince: .boot)
         private var reports: ReportNumber = 0
         private var assignment: UInt64 = 0

@@ -1,7 +1,7 @@
 import AgentCore
 import Domain
 
-/// A guardian on a bench: the test sends its reports, answers them and works its fence.
+/// A lease holder on a bench: the test sends its reports, answers them and works its fence.
 struct GuardianBench {
     var guardian: LeaseHolder
     /// Whether its fence confirms at once the renewals that answers lead to.

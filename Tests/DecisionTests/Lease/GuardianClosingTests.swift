@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// A guardian reports what its fence has confirmed, and counts the closings that no move called for.
+/// A lease holder reports what its fence has confirmed, and counts the closings that no move called for.
 struct GuardianClosingTests {
     private func closings(_ bench: GuardianBench, at seconds: Double) -> UnplannedClosings? {
         bench.guardian.report(at: .at(seconds)).closings

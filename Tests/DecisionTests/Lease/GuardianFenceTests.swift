@@ -2,7 +2,7 @@ import AgentCore
 import Domain
 import Testing
 
-/// Safety contract, 3.1 rules 0 and 2: when a guardian fences, and when it lifts again.
+/// Safety contract, 3.1 rules 0 and 2: when a lease holder fences, and when it lifts again.
 struct GuardianFenceTests {
     private let fence: [LeaseHolder.Effect] = [.close, .saveLeaseForSuccessor(nil)]
 

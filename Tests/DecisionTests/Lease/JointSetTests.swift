@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// Safety contract, 3.1 rule 7: what a change of the controllers means for guardians and for those who grant.
+/// Safety contract, 3.1 rule 7: what a change of the controllers means for lease holders and for those who grant.
 struct JointSetTests {
     private let joint = ControllerSetDescription(version: 2, members: ["c", "d", "e"], outgoing: ["a", "b", "c"])
     private let new = Sample.set(["c", "d", "e"], version: 3)

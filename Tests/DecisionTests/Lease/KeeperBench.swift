@@ -1,7 +1,7 @@
 import Decision
 import Domain
 
-/// A controller's lease keeper on a bench: the test is the store and the guardians.
+/// A controller's lease grantor on a bench: the test is the store and the lease holders.
 struct KeeperBench {
     var keeper: LeaseGrantor
     private(set) var effects: [LeaseGrantor.Effect] = []
@@ -71,7 +71,7 @@ struct KeeperBench {
         return handle(.agreed(1, true), at: seconds)
     }
 
-    /// A guardian reports; the answer is what it is sent.
+    /// A lease holder reports; the answer is what it is sent.
     @discardableResult
     mutating func report(
         _ number: ReportNumber,
@@ -103,7 +103,7 @@ struct KeeperBench {
         return answer
     }
 
-    /// Whether a guardian that reported now would be granted a lease.
+    /// Whether a lease holder that reported now would be granted a lease.
     func isGranting(at seconds: Double) -> Bool {
         var copy = self
         return copy.report(1000, at: seconds).grant != nil

@@ -2,7 +2,7 @@ import Decision
 import Domain
 import Testing
 
-/// Safety contract, 3.1 "Availability of leases" and rule 6: what a controller leaves to guardians when it stops by
+/// Safety contract, 3.1 "Availability of leases" and rule 6: what a controller leaves to lease holders when it stops by
 /// plan.
 struct KeeperHandOverTests {
     private static let guardian = AgentProcess(agent: "db1", process: 1)
@@ -147,7 +147,7 @@ struct KeeperHandOverTests {
         #expect(bench.keeper.validInheritedGrants(at: .at(Self.hold)).isEmpty)
     }
 
-    /// The plan promises less by now, but the guardian may have heard nothing of this process.
+    /// The plan promises less by now, but the lease holder may have heard nothing of this process.
     @Test func aGrantLeftAgainIsNotShorterThanTheFirst() {
         var bench = KeeperBench.granting(left: [Self.left(report: 9)])
         bench.handle(.guardingChanged(.leases(Sample.terms, handOver: Sample.terms)), at: 1)

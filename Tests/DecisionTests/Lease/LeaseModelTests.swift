@@ -1,7 +1,7 @@
 import Domain
 import Testing
 
-/// Safety contract, 3.1 as a whole: the real guardians and lease keepers in a world with every fault that the contract
+/// Safety contract, 3.1 as a whole: the real lease holders and grantors in a model with every fault that the contract
 /// allows for.
 struct LeaseModelTests {
     /// The first ones, and those that were the first to find a clause that had been left out.
@@ -34,7 +34,7 @@ struct LeaseModelTests {
         #expect(total.lastGrants > 40 && total.expiredHandOvers > 20 && total.commits > 40, "\(total)")
     }
 
-    /// A world in which nothing happens is safe, and proves nothing.
+    /// A run in which nothing happens is safe, and proves nothing.
     private func expectThatMuchHappened(_ total: LeaseStatistics) {
         #expect(total.commits > 300)
         #expect(total.opens > 300)
@@ -51,7 +51,7 @@ struct LeaseModelTests {
         #expect(Self.trace(of: 7) == Self.trace(of: 7))
     }
 
-    /// The end of what happened under a seed, for people.
+    /// The last events of a seed, for the failure message.
     private static func trace(of seed: UInt64, handOver: LeaseTerms? = nil) -> String {
         let world = LeaseWorld(seed: seed, handOver: handOver, isTracing: true)
         world.run()

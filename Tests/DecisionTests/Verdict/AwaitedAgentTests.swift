@@ -3,7 +3,7 @@ import Testing
 
 @testable import Decision
 
-/// Who can be given orders, and who may be back at once.
+/// Which agents can take requests, and which may be about to reconnect.
 struct AwaitedAgentTests {
     private static let patience = Duration.seconds(3)
     private static let hello = AgentHello(process: 1, version: "test", hooks: ["restart"], fences: [])

@@ -4,7 +4,7 @@ import Testing
 
 /// Three regions with agents, one controller and its judge of one region: the test says what the agents see.
 ///
-/// Agents report at every whole second; the judge looks four times a second.
+/// Agents report at every whole second; the judge runs four times a second.
 struct VerdictBench {
     static let application: ApplicationID = "printapp"
     static let east: RegionID = "us-east-1"
@@ -14,7 +14,7 @@ struct VerdictBench {
     var plan: Plan
     var subject: JudgedRegion
     var judge: RegionJudge
-    /// Looks only where the picture has changed, and must come to the same.
+    /// Evaluates only where the inputs have changed, and must reach the same result.
     private var sparingJudge: RegionJudge
     private var planVersion: PlanVersion = 1
     var agents: [AgentID: AgentView] = [:]
@@ -123,7 +123,7 @@ struct VerdictBench {
         }
     }
 
-    /// How a vantage region voted at the last look, and why.
+    /// How a vantage region voted at the last evaluation, and why.
     func vote(of region: RegionID) -> VantageVote? {
         judge.assessment?.votes.first { $0.region == region }?.vote
     }

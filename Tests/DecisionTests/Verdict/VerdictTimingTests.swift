@@ -34,7 +34,7 @@ struct VerdictTimingTests {
         #expect(bench.history.last == "14.5 degraded")
     }
 
-    /// A failed region with a proposal open: its guardians are fenced, its application fails behind the fence.
+    /// A failed region with a proposal open: its lease holders are fenced, its application fails behind the fence.
     private func failedAndFenced() -> VerdictBench {
         var bench = healthy()
         for region in [east, west, eu] { bench.see(.down(since: 10), of: east, from: region) }
@@ -62,7 +62,7 @@ struct VerdictTimingTests {
         #expect(bench.history.last == "61.0 healthy")
     }
 
-    /// When a proposal is over, guardians are fenced until their next grants come: that is no evidence for the verdict of before.
+    /// When a proposal is over, lease holders are fenced until their next grants come: that is no evidence for the verdict of before.
     @Test func aRegionThatIsOnlyFencedHasHealed() {
         var bench = healthy()
         for region in [east, west, eu] { bench.see(.down(since: 10), of: east, from: region) }

@@ -60,7 +60,7 @@ struct BackupCheckTests {
         #expect(await look(["age_above": "15m"]).outcome == .failed)
     }
 
-    /// As `pg_basebackup` of PostgreSQL 17 writes it, as far as a look reads it.
+    /// As `pg_basebackup` of PostgreSQL 17 writes it, as far as the check reads it.
     private func writeBase(_ name: String, begun minutesAgo: Int, at start: String, since: String? = nil) throws {
         try write("\(name)/PG_VERSION", minutesAgo: minutesAgo)
         let time = Timestamp(milliseconds: Int64(Date().timeIntervalSince1970 * 1000) - Int64(minutesAgo) * 60_000)

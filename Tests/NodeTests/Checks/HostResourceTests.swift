@@ -6,7 +6,7 @@ import Testing
 @testable import Checks
 @testable import AgentState
 
-/// What runs out on a host is told hours before, and not anew with each byte.
+/// A resource shortage is reported hours ahead, and not again with each byte.
 @Suite struct HostResourceTests {
     private func supply(_ percent: Double, enough: Double = 10) -> HostResource {
         HostResource(subject: "the disk", percentLeft: percent, enough: enough, advice: "make room")

@@ -6,7 +6,7 @@ import Testing
 
 @testable import AgentFile
 
-/// A mistake in the agent's file is told when the agent starts, and not when a region is lost.
+/// A mistake in the agent's file is reported when the agent starts, and not when a region is lost.
 @Suite struct DatabaseDefinitionTests {
     private let environment = ["MAIN": "host=/run dbname=postgres", "PATH": "/usr/bin:/bin"]
 

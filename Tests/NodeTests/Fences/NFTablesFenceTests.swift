@@ -122,7 +122,7 @@ import Testing
             let start = clock.instant
             let deadline = start + Self.short
             #expect(await fence.open(until: deadline))
-            // The kernel counts from when it is told, and looks at its clock every few milliseconds.
+            // The kernel counts from when it gets the update, and reads its clock every few milliseconds.
             let latest = deadline + (clock.instant - start) + .milliseconds(100)
             try await Background.with(talk(hosts)) { client in
                 #expect(await client.line("talking") != nil)

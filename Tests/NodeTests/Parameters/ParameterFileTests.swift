@@ -95,7 +95,7 @@ struct ParameterFileTests {
         #expect(scratch.text("host") == file)
     }
 
-    /// As people keep configuration in one place for several programs.
+    /// Users often keep configuration in one place for several programs.
     @Test func otherNamesOfTheFileShowTheNewValue() async throws {
         try scratch.write("host", "a-long-name.acme.example\n")
         try FileManager.default.linkItem(atPath: path, toPath: scratch.file("hard"))

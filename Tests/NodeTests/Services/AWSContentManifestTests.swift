@@ -58,7 +58,7 @@ struct AWSContentManifestTests {
 
     @Test func whatIsMissingOrDamagedIsFoundAndComesBack() async throws {
         let service = assets()
-        // More than a page of the list, and keys whose order is not that of people.
+        // More than a page of the list, and keys whose byte order is not alphabetical.
         let keys = (0..<30).map { "img/\($0)" } + ["\u{E9}", "e\u{301}", "Z", "a b+%", "\u{1F600}", "\u{FF21}"]
         for key in keys { try put(key, "good \(key)", minutesAgo: 300) }
         try await perform(.manifest, on: service)

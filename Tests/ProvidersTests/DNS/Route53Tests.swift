@@ -31,7 +31,7 @@ import Testing
         ("an alias", [("DELETE", record), ("CREATE", "www.example.com. A \(alias)")]),
     ]
 
-    /// The other writer comes after the last look of the first: only the batch itself can notice.
+    /// The other writer comes after the last read of the first: only the batch itself can notice.
     @Test(arguments: races)
     func batchRefusesWhatWasChangedAfterTheLastLook(_ what: String, _ race: [(String, String)]) async throws {
         let zone = try zone()
@@ -77,7 +77,7 @@ import Testing
         try zone.aws.disturb(fault, count)
         let error = await failure { () async throws(PortError) in try await provider.replace(changes) }
         #expect(error?.code == code, "\(error?.message ?? "accepted")")
-        // Who looks, finds out.
+        // The next read detects it.
         let wanted = [DNSWantedRecord(key: key, values: ["198.51.100.7"], ttl: .seconds(5))]
         let decision = DNSChangeDecision(purpose: .change, token: .of(2, "us-west-2"), wanted: wanted)
         let isDone = decision.outcome(given: try await provider.read([key])) == .alreadyDone
@@ -186,7 +186,7 @@ import Testing
         ),
     ]
 
-    /// A person who saw them may have them replaced, by one change that deletes each exactly as it stands.
+    /// An operator who saw them may have them replaced, by one change that deletes each exactly as it stands.
     @Test(arguments: routed)
     func weightedAndFailoverRecordsAreReplacedByOne(_ sets: [String], _ shown: [String]) async throws {
         let zone = try zone(sets.map { "www.example.com. A \($0)" })

@@ -4,7 +4,7 @@ import Ports
 import TestSupport
 import Testing
 
-/// What real servers refuse, and how it is told to people.
+/// What real servers refuse, and how it is reported.
 @Suite(.serialized) struct ServerRefusalTests {
     private static let records = "www IN A 192.0.2.1"
     private let key = DNSRecordKey.a("www.example.com")

@@ -9,7 +9,7 @@ import Testing
 @testable import Notifiers
 @testable import Endpoints
 
-/// The links in pages, as people, mail scanners and strangers open them.
+/// The links in pages, as operators, mail scanners and outsiders open them.
 struct LinkServerTests {
     private static let began = Timestamp(milliseconds: 1_795_396_303_250)
 

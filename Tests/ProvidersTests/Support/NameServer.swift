@@ -24,7 +24,7 @@ final class NameServer: Sendable {
     let port: Int
     let directory: URL
     private let program: Program
-    /// Where BIND takes orders of `rndc`.
+    /// Where BIND accepts `rndc` commands.
     private let controlPort: Int
 
     /// Starts the server with these lines in its zone file, or as a secondary of the server at `primaryPort`. With views, BIND

@@ -73,7 +73,7 @@ struct ExecutionCrashTests {
     }
 }
 
-/// One execution in a world that answers at once and in order.
+/// One execution in an environment that answers at once and in order.
 struct CrashRun {
     private(set) var journal: [JournalRecord] = []
     private(set) var world = ModelWorld()

@@ -41,5 +41,5 @@ struct ExecutionScenarioTests {
     }
 }
 
-/// What is expected of executions, which a person reviews.
+/// The expected output of executions.
 let golden = Golden()

@@ -4,7 +4,7 @@ import Testing
 @testable import Runbook
 
 struct HookAgentTests {
-    /// On other hosts agents name the database too, only to look at it.
+    /// On other hosts agents name the database too, only to probe it.
     @Test func guardianOfTheServerPromotesIt() {
         let promote = DatabaseEngine.postgres.hook(.promote, for: "main")
         let agents = [

@@ -18,11 +18,11 @@ struct ModelWorld {
 
     private(set) var truths: [HookKey: Truth] = [:]
     private(set) var orders: [HookKey: StepRequest] = [:]
-    /// Keys in the order of their orders, so that chance does not depend on the order of a dictionary.
+    /// Keys in request order, so that randomness does not depend on the order of a dictionary.
     private(set) var keys: [HookKey] = []
     private(set) var violations: [String] = []
     private var ordered: Set<HookKey> = []
-    /// Tries before a person's word to try anew: the person answers for them.
+    /// Attempts before an operator's retry: the operator is responsible for them.
     private var forgiven: Set<HookKey> = []
 
     mutating func note(_ event: JournalEvent) {
@@ -30,7 +30,7 @@ struct ModelWorld {
         forgiven.formUnion(keys.filter { $0.step == step })
     }
 
-    /// A step is ordered again only if all its earlier tries are over without effect, it is safe to repeat, or a person
+    /// A step is requested again only if all its earlier tries are over without effect, it is safe to repeat, or an operator
     /// answers for them.
     mutating func perform(_ order: StepRequest) {
         let key = order.key

@@ -3,8 +3,8 @@ import TestSupport
 
 @testable import Runbook
 
-/// One execution under chance: answers that come late, twice or never, crashes between any two records, people who do
-/// anything at any time. Then everything works again, and the execution must come to its end or to a person.
+/// One execution with random faults: answers that come late, twice or never, crashes between any two records, operators who do
+/// anything at any time. Then everything works again, and the execution must come to its end or to an operator.
 struct RandomRun {
     private(set) var violations: [String] = []
     private(set) var trace: [String] = []
@@ -167,7 +167,7 @@ struct RandomRun {
         }
     }
 
-    /// A person who skips every waiting step brings any execution to its end.
+    /// An operator who skips every waiting step brings any execution to its end.
     private mutating func personEndsIt() {
         for _ in 0..<20 where execution.ending == nil {
             for step in header.runbook.map(\.id) { handle(.skipRequested(step, by: "alice", reason: "get on")) }

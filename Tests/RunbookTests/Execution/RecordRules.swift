@@ -2,7 +2,7 @@ import Domain
 
 @testable import Runbook
 
-/// What must hold of the records of an execution, told from the records alone.
+/// What must hold of the records of an execution, judged from the records alone.
 struct RecordRules {
     private let runbook: [Step]
     private(set) var violations: [String] = []

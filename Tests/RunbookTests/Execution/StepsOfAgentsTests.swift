@@ -34,7 +34,7 @@ struct StepsOfAgentsTests {
         }
     }
 
-    /// Runs to a standstill, with an answer for each order, and says what was ordered of whom.
+    /// Runs to a standstill, with an answer for each request, and returns what was requested of whom.
     private func run(
         _ execution: inout Execution,
         from first: Execution.Outcome,
@@ -120,7 +120,7 @@ struct StepsOfAgentsTests {
         #expect(reason?.hasPrefix("connect.web-2 was skipped: web-2 is not connected") == true)
     }
 
-    /// A host that is lost during its part may still be running it: a person looks first, regardless of `on_failure`.
+    /// A host that is lost during its part may still be running it: an operator checks first, regardless of `on_failure`.
     @Test func aPartInDoubtWaitsForAPerson() throws {
         var runbook = try runbook
         runbook[0].onFailure = .continue

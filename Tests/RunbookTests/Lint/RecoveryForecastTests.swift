@@ -19,7 +19,7 @@ import Testing
         step("promote"), step("deploy"), step("dns", "promote", "deploy"), step("smoke", "dns"),
     ]
 
-    /// An execution whose steps end so many seconds after its start, one after the other, told by records as the journal has them.
+    /// An execution whose steps end so many seconds after its start, one after the other, described by records as the journal has them.
     private static func execution(_ steps: [Step], _ records: [(Int64, ExecutionEvent)]) -> ExecutionState {
         let header = ExecutionHeader.test(steps)
         var execution = Execution(header)

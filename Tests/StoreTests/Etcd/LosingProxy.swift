@@ -2,7 +2,7 @@ import Foundation
 import Synchronization
 import TestSupport
 
-/// Passes requests on to etcd and, while it is told to, loses the answers: the connection is closed instead. It can also refuse
+/// Passes requests on to etcd and, on demand, drops the responses: the connection is closed instead. It can also refuse
 /// compaction, as an etcd with users does since 3.4.42, 3.5.28 and 3.6.9.
 final class LosingProxy: Sendable {
     let endpoint: String

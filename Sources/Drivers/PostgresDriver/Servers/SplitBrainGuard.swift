@@ -9,7 +9,7 @@ import PostgreSQL
 /// the server is made read-only until the agent holds a lease again. Clients can override that setting. If they do, or if another region
 /// is known to be active, the server is fenced as by `postgres.fence`.
 package actor SplitBrainGuard {
-    /// How the application's guardian on this host stands.
+    /// The state of the application's lease holder on this host.
     package enum Standing: Hashable, Sendable {
         case holdsLease
         /// The fence has been closed without a break since that report.
@@ -36,14 +36,14 @@ package actor SplitBrainGuard {
 
     /// - Parameters:
     ///   - operation: the server.
-    ///   - standing: how its guardian stands at the moment.
+    ///   - standing: the current state of its lease holder.
     package init(_ operation: ServerOperation, standing: @escaping @Sendable () -> Standing) {
         self.operation = operation.because("after a split brain")
         self.standing = standing
         files = operation.files(within: Self.longestProgram)
     }
 
-    /// - Parameter sample: asks the server; it is called after the guardian's standing was read.
+    /// - Parameter sample: asks the server; it is called after the guardian's state was read.
     /// - Returns: what `sample` has returned.
     package func review(_ sample: () async -> ServerActivity?) async -> ServerActivity? {
         let before = standing()

@@ -33,7 +33,7 @@ extension RegionView {
         return StyledText("\(agentsHeard)/\(agentsExpected)", ink) + StyledText(drained, .warning)
     }
 
-    /// The number of open and of fenced guardians.
+    /// The number of open and of fenced lease holders.
     package func guardians(isActive: Bool) -> StyledText {
         let open = guardiansOpen == 0 ? [] : [StyledText("\(guardiansOpen) open", isActive ? .good : .bad)]
         let fenced = guardiansFenced == 0 ? [] : [StyledText("\(guardiansFenced) fenced", isActive ? .warning : .faint)]

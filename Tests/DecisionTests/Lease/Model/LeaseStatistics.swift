@@ -2,7 +2,7 @@
 struct LeaseStatistics: Hashable {
     var commits = 0
     var opens = 0
-    /// Votes cast while a grant could still be alive, on the guardians' word.
+    /// Votes cast while a grant could still be alive, on the lease holders' confirmation.
     var confirmedVotes = 0
     /// Votes cast when every grant had run out.
     var waitedVotes = 0

@@ -17,7 +17,7 @@ final class LeaseWorld {
     private(set) var controllers: [ModelController] = []
     private(set) var hosts: [ModelHost] = []
     let majority: Int
-    /// The terms of last grants, in a world in which controllers stop by plan.
+    /// The terms of last grants, in a run in which controllers stop by plan.
     let handOver: LeaseTerms?
     private let storm: TrueTime
     private let members: [ControllerID]
@@ -136,10 +136,10 @@ final class LeaseWorld {
         faults.isTight ? random.between(.seconds(0.01), .seconds(0.05)) : random.between(.seconds(0.2), .seconds(1))
     }
 
-    /// The chance, at each look, that the leader gives a proposal up.
+    /// The chance, at each tick, that the leader gives a proposal up.
     var impatience: Double { faults.isTight ? 0.0002 : 0.03 }
 
-    /// Tells every controller what the board says now, to some late.
+    /// Sends the current snapshot to every controller, to some with a delay.
     func announceBoard() {
         guard let snapshot = store.application else { return }
         let change = store.changes

@@ -20,7 +20,7 @@ final class ModelController {
     private var grants: [AgentProcess: Instant] = [:]
     private var countedVotes: Set<Vote> = []
     private var reporters: [AgentProcess: (guardian: ReportingLeaseHolder, host: ModelHost)] = [:]
-    /// The start that was last told to stop by plan.
+    /// The process that was last asked to shut down gracefully.
     private var stoppingStart: Int?
 
     init(id: ControllerID, clock: ModelClock, terms: LeaseTerms, world: LeaseWorld) {
@@ -88,7 +88,7 @@ final class ModelController {
         if world.handOver != nil { forgetExpiredLastGrants(start) }
     }
 
-    /// A new follower of the board is shown the current one first.
+    /// A new watcher receives the current snapshot first.
     private func follow(_ start: Int) {
         seenChanges = -1
         world.after(.seconds(0.005)) { [self] in
@@ -124,7 +124,7 @@ final class ModelController {
         carryOut(effects)
     }
 
-    /// Boards come in order; one that is older than the last is dropped.
+    /// Snapshots arrive in order; one that is older than the last is dropped.
     func receive(_ snapshot: ApplicationSnapshot, change: Int) {
         guard isUp, keeper != nil, change > seenChanges else { return }
         seenChanges = change
@@ -149,7 +149,7 @@ final class ModelController {
         feed(.agreed(open.number, wantsMove))
     }
 
-    // MARK: The keeper
+    // MARK: The grantor
 
     /// - Returns: what is to be stored; `nil` if it is stopping already.
     func beginHandOver() -> [HandOver.Entry]? {

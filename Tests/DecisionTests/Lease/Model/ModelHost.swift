@@ -153,7 +153,7 @@ final class ModelHost {
         world.at(pausedUntil) { [self] in whenAwake(action) }
     }
 
-    // MARK: The guardian
+    // MARK: The lease holder
 
     private func feed(_ event: LeaseHolder.Event) {
         guard let effects = guardian?.handle(event, at: instant) else { return }
