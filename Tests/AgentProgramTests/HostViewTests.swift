@@ -1,7 +1,7 @@
 import TestSupport
 import Testing
 
-/// What commands of an agent find on the host, and what they do to it, is as if an operator had typed them there. An agent whose unit gives
+/// Commands of an agent see and change the host as if an operator had typed them there. An agent whose unit gives
 /// it mounts of its own (systemd.exec(5), `PrivateTmp` and others) is played by unshare(1), which makes the same kind.
 struct HostViewTests {
     private let scratch: Scratch

@@ -96,7 +96,7 @@ enum Files {
         {kind: command, close: ["true"], open: ["true"], hard_stop: {command: ["true"]}, fence_timeout: 7s}
         """
 
-    /// A fence around the writer's gate, with the writer's termination as its hard stop. The closing command first records when it runs.
+    /// A fence on the writer's gate; its hard stop kills the writer. The closing command first records when it runs.
     static func doorFence(in scratch: Scratch, closing: String = "rm -f $DOOR") -> String {
         let door = scratch.file("door")
         let close =
