@@ -1,7 +1,8 @@
 # What the scripts here have in common that run the real programs. They source it with their own arguments.
 
 root=$(cd "$(dirname "$0")/.." && pwd)
-main=$root/deploy/$(basename "$0").d/main.py
+testbed=$root/Tests/testbed
+export PYTHONPATH=$root/Tests
 binaries=
 arguments=()
 while [ $# -gt 0 ]; do

@@ -1,0 +1,1 @@
+"""deploy/bench: the benchmarks."""

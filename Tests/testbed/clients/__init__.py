@@ -1,0 +1,1 @@
+"""Clients of Holdfast and of the applications that it guards."""

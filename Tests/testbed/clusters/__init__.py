@@ -1,0 +1,1 @@
+"""Test clusters: hosts and services put together."""

@@ -1,0 +1,213 @@
+"""A company with a shop in three regions, set up as the guide says. Habits change its attributes, and what is on its hosts."""
+
+import json
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import yaml  # type: ignore[import-untyped]
+
+from testbed.hosts.namespace import PATIENCE, Diary, Host, Site, bracketed, prepare_router
+from testbed.paths import DEPLOY, TESTBED
+from testbed.services.bind import KEY_FILE, NAME, ZONE, NameServer, record_type
+from testbed.services.pager import PAGER_PORT, Customer, Pager
+from testbed.services.postgres import Servers
+from testbed.support.answer import Answer
+from testbed.support.programs import Failure
+
+PLAN_FILE = "acme/shop.yaml"
+#: Shorter than by default, so that a day takes a minute.
+DETECTION = {"confirm": "3s", "recover": "3s", "lease": {"ttl": "5s"}}
+CHECK_TIMES = {"web": {"every": "500ms", "timeout": "1s"}, "db": {"every": "2s"}, "replica-lag": {"every": "2s"}}
+
+
+def as_yaml(content: Any) -> str:
+    # By way of JSON, so that nothing that stands twice becomes an alias.
+    return str(yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False, allow_unicode=True, width=1000))
+
+
+def side_by_side(work: Callable[[Host], Any], hosts: list[Host] | tuple[Host, ...]) -> list[Any]:
+    with ThreadPoolExecutor(len(hosts)) as pool:
+        return list(pool.map(work, hosts))
+
+
+class Company:
+    def __init__(self, binaries: Path, directory: Path, diary: Diary) -> None:
+        self.diary = diary
+        self.east = Site("us-east-1", "east", "192.0.2.0/24", "2001:db8:1::/64")
+        self.west = Site("us-west-2", "west", "198.51.100.0/24", "2001:db8:2::/64")
+        self.witness = Site("eu-west-1", "witness", "203.0.113.0/25", "2001:db8:3::/64")
+        self.outside = Site("outside", "outside", "203.0.113.128/25", "2001:db8:4::/64")
+        self.regions = [self.east, self.west, self.witness]
+        self.agents = [Host(site, f"{site.label}-{index}", 4 + index, directory, diary) for site in self.regions for index in (1, 2)]
+        self.desk = Host(self.outside, "desk", 20, directory, diary)
+        self.names = NameServer(Host(self.outside, "ns1", 53, directory, diary))
+        self.hosts = [*self.agents, self.desk, self.names.host]
+        self.controller = self.witness.first
+        self.servers = Servers(self.east.first, self.west.first)
+        #: The host of the database that is to take orders.
+        self.active = self.servers.home
+        self.customer, self.pager = Customer(self.names.host), Pager(diary)
+        self.shop: dict[str, Any] = {
+            "page": "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 3\r\n\r\nok\n", "asks_database": False, "certificate": None}
+        self.plan: dict[str, Any] = {}
+        #: What stands in /etc/holdfast of each host besides its bundle: agent.yaml, and connection strings.
+        self.agent_files: dict[Host, dict[str, Any]] = {}
+        self.logins: dict[Host, dict[str, str]] = {}
+        #: How people write a plan, and what their editor makes of a text.
+        self.notation: Callable[[Any], str] = as_yaml
+        self.editor: Callable[[str], str] = str
+        #: How the region is lost: what the router does with packets to it, and when its hosts lose their power, if ever.
+        self.cut, self.power_fails = "drop", "later"
+        #: When people have stopped the shop themselves.
+        self.maintenance: list[tuple[float, float]] = []
+        #: All that Holdfast has said on terminals.
+        self.said: list[str] = []
+        prepare_router(binaries, directory)
+
+    # The steps of the set-up; habits have their moments between them
+
+    def install_hosts(self) -> None:
+        for site in (*self.regions, self.outside):
+            site.build()
+        for host in self.hosts:
+            host.install(self.names.host.address)
+            self.names.add(host.label, host.address)
+        self.names.add("shop", self.east.first.address)
+        self.desk.set_variables(HOLDFAST_CONFIG="/srv/acme/operator/config.yaml")
+        self.pager.listen()
+
+    def create_servers(self) -> None:
+        self.desk.write("/srv/dns.key", self.names.make_key())
+        self.names.start()
+        side_by_side(self.servers.create, self.servers.hosts)
+
+    def draft_files(self) -> None:
+        """`holdfast init`, the bundles, and what the guide has people add to them."""
+        regions = zip(("active", "standby", "witness"), self.regions, strict=True)
+        places = " ".join(f"--{role} {site.name}={','.join(host.known for host in site.hosts)}" for role, site in regions)
+        self.desk.do(f"holdfast init acme --application shop --operator ada --controllers 1 {places} --writes {self.servers.port} "
+                     f"--dns {NAME} --dns-server {self.names.host.known} --dns-key dns.key")
+        side_by_side(lambda host: host.do("sh", self.desk.read(f"/srv/acme/hosts/{host.known}")), self.agents)
+        for host in self.agents:
+            self.agent_files[host] = yaml.safe_load(host.read("/etc/holdfast/agent.yaml"))
+            if host.site is not self.witness:
+                self.agent_files[host] |= self.servers.agent_file(host)
+                self.logins[host] = self.servers.logins(host)
+        self.draft_plan()
+
+    def draft_plan(self) -> None:
+        plan = self.plan = yaml.safe_load((DEPLOY / "examples" / "shop.yaml").read_text())
+        plan["detection"] = dict(DETECTION)
+        for name, times in CHECK_TIMES.items():
+            plan["checks"][name] |= times
+        group = plan["dns"]["public"]
+        group["with"] |= {"server": bracketed(self.names.host.known), "zone": ZONE}
+        group["record"]["type"] = record_type(self.east.first.address)
+        for site in self.east, self.west:
+            plan["regions"][site.name]["endpoints"]["web"] = f"http://{bracketed(site.first.known)}"
+            group["record"]["values"][site.name] = [site.first.address]
+        plan["communications"]["channels"]["on-call"]["with"]["url"] = f"{self.pager_url}/pages"
+
+    @property
+    def pager_url(self) -> str:
+        return f"http://{bracketed(self.outside.router)}:{PAGER_PORT}"
+
+    def start(self) -> None:
+        self.save_plan()
+        for host in self.servers.hosts:
+            host.write("/etc/shop.json", json.dumps(self.shop | {"port": self.servers.port}))
+            host.write("/srv/shop.py", (TESTBED / "services/database_shop.py").read_text())
+        for host in self.agents:
+            self.save_agent_files(host)
+        self.controller.do("systemctl enable holdfast-controller && systemctl start holdfast-controller")
+        # Agents that come first ask again only seconds later.
+        self.wait("the controller to answer", lambda: self.holdfast("status").code == 0)
+        side_by_side(self.start_agent, self.agents)
+
+    def start_agent(self, host: Host) -> None:
+        host.do("systemctl enable holdfast-boot-fence holdfast-agent && systemctl start holdfast-agent")
+        if host in self.servers.hosts:
+            host.serve("shop", "/usr/bin/python3 /srv/shop.py")
+
+    # What people do
+
+    def save_plan(self) -> None:
+        self.desk.write(f"/srv/{PLAN_FILE}", self.editor(self.notation(self.plan)))
+
+    def save_agent_files(self, host: Host) -> None:
+        host.write("/etc/holdfast/agent.yaml", self.editor(as_yaml(self.agent_files[host])))
+        for name, login in self.logins.get(host, {}).items():
+            host.write(f"/etc/holdfast/{name}", self.editor(f"{login}\n"), 0o600)
+
+    def reload_agents(self) -> None:
+        """With their files as they are drafted now."""
+        for host in self.agents:
+            self.save_agent_files(host)
+            host.do("systemctl reload holdfast-agent")
+
+    def copy_dns_key(self) -> None:
+        self.controller.write("/etc/holdfast/dns.key", self.names.host.read(KEY_FILE))
+
+    def renew_certificate(self, host: Host, days: int = 365) -> None:
+        name = host.known.replace(":", "-")
+        issued = self.holdfast(f"pki issue agent {host.site.name} {name} --renew --days {days} --dir acme/pki --output json").view
+        host.write("/etc/holdfast/agent.crt", self.desk.do(f"cat {issued['certificate']}"))
+        host.write("/etc/holdfast/agent.key", self.desk.type(f"cat {issued['key']}", is_noted=False).text)
+
+    def make_certificate(self, clock: str = "") -> str:
+        """A key, and a certificate for both databases' hosts that no authority has signed. It lasts 30 days by that clock."""
+        names = ",".join(f"{'DNS' if host.name else 'IP'}:{host.known}" for host in self.servers.hosts)
+        return self.desk.do(f"{clock} openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=shop "
+                            f"-addext subjectAltName={names}")
+
+    def name_hosts(self, ending: str = f".{ZONE}") -> None:
+        for host in self.hosts:
+            host.name = host.label + ending
+
+    def add_hook(self, name: str, script: str) -> None:
+        """One that the target runs in every move, between the database and DNS."""
+        for host in self.servers.hosts:
+            host.write(f"/srv/{name}", script, 0o755)
+            self.agent_files[host].setdefault("hooks", {})[name] = {"command": [f"/srv/{name}"]}
+        for scenario in self.plan["scenarios"].values():
+            dns = next(step for step in scenario["runbook"] if step["id"] == "dns")
+            step = {"id": name, "uses": "hook", "with": {"region": "{{target}}", "hook": name}, "needs": dns["needs"]}
+            scenario["runbook"].append(step)
+            dns["needs"] = name
+
+    def holdfast(self, words: str, is_noted: bool = True) -> Answer:
+        return self.hear(self.desk.type(f"holdfast {words}", is_noted=is_noted))
+
+    def apply_plan(self) -> Answer:
+        self.save_plan()
+        return self.holdfast(f"plan apply {PLAN_FILE} --reason 'as we have it'")
+
+    def hear(self, answer: Answer) -> Answer:
+        self.said.append(answer.text + answer.error)
+        return answer
+
+    @contextmanager
+    def stopping_the_shop(self) -> Iterator[None]:
+        """Orders that are refused meanwhile are not Holdfast's doing."""
+        began = time.monotonic()
+        yield
+        ended = time.monotonic()
+        self.wait("orders to be taken again", lambda: self.customer.last[1] > ended)
+        self.maintenance.append((began, time.monotonic()))
+
+    @staticmethod
+    def wait(what: str, question: Callable[[], Any]) -> Any:
+        """What the question answers as soon as it answers anything."""
+        end = time.monotonic() + PATIENCE
+        while True:
+            asked = time.monotonic()
+            if answer := question():
+                return answer
+            if asked > end:
+                raise Failure(f"waited {PATIENCE} s in vain for {what}")
+            # A question that is work for the machine is asked a fifth of the time.
+            time.sleep(min(max(0.05, 4 * (time.monotonic() - asked)), 1))

@@ -1,0 +1,197 @@
+"""The print-on-demand application on AWS, with the plan and the agents' files of deploy/examples."""
+
+import json
+import re
+import threading
+import time
+from dataclasses import dataclass
+from pathlib import Path
+
+from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.plans import changed
+from testbed.clusters.printshop.postgres import Postgres
+from testbed.clusters.printshop.rds import RDS
+from testbed.clusters.printshop.world import World
+from testbed.hosts.network import inside
+from testbed.hosts.regions import APPLICATION, EAST, NAME, ORDER_PORT, SERVING, WEST, WITNESS, Region
+from testbed.paths import DEPLOY
+from testbed.services import aws_account
+from testbed.services.aws import AWS
+from testbed.services.aws_account import BUCKETS, INSTANCES, STATIC, api
+from testbed.support.answer import DONE, expect
+from testbed.support.programs import DEADLINE, Failure
+
+EXAMPLES = DEPLOY / "examples"
+WRITES = ("SELECT holdfast.is_permitted() AND NOT pg_is_in_recovery()", "t")
+#: The application's scripts: each leaves a line, and the smoke tests ask for a page.
+NPM = """#!/bin/sh
+echo "${AWS_REGION:+$AWS_REGION }$*" | sed 's,--prefix [^ ]* ,,' >>"$(dirname "$0")/npm.runs"
+case $* in *test:smoke*) for url; do :; done; exec curl -fsS --noproxy '*' --max-time 10 "$url/api/health" ;; esac
+"""
+
+
+@dataclass
+class Shop:
+    """All that stories need besides the world."""
+
+    aws: AWS
+    postgres: Postgres
+    directory: Path
+
+    @property
+    def scripts(self) -> list[str]:
+        """Those of the application that have run."""
+        return (self.directory / "npm.runs").read_text().splitlines()
+
+
+def begin(world: World) -> Shop:
+    """Everything, until all is well in the east. From then on AWS throttles, and answers late."""
+    world.build()
+    aws, cluster = AWS(world.directory), world.cluster
+    (world.directory / "npm").write_text(NPM)
+    (world.directory / "npm").chmod(0o755)
+    cluster.environment = {"AWS_SHARED_CREDENTIALS_FILE": str(aws.credentials), "AWS_EC2_METADATA_DISABLED": "true"}
+    distributions = aws_account.fill(aws, world.directory)
+    postgres = Postgres(world, question=WRITES)
+    RDS(aws, postgres).start()
+    for region in SERVING:
+        cluster.assets[region.name] = f"{aws.endpoint}/origin/{BUCKETS[region.name]}"
+        cluster.equipment[region.name] = agents_file(aws, region, postgres, world.directory, distributions)
+        # The first agent guards the shop's port, and the second the database.
+        cluster.fences[region.agents[1]] = {"kind": "postgres", "dsn_file": postgres.databases(region)["main"]["dsn_file"], "fence_timeout": "1s"}
+    cluster.guarded_ports, cluster.servers = [ORDER_PORT], {}
+    cluster.make_files({})
+    by_hand(world, EAST, "fence", "install", APPLICATION, agent=1)
+    world.start_programs()
+    for region in SERVING:
+        by_hand(world, region, "service", "manifest", "assets")
+    allow_what_the_plan_needs(world, aws, cluster.plan_file(text := plan(aws, distributions)))
+    world.apply_plan(text)
+    world.watch_until_ready()
+    for fault in "throttled", "late":
+        aws.order("FAULT", fault, "1000000")
+    threading.Thread(target=approve_all, args=[world], daemon=True).start()
+    return Shop(aws, postgres, world.directory)
+
+
+# The files of deploy/examples, in this world
+
+def plan(aws: AWS, distributions: list[str]) -> str:
+    """With times that programs keep on a busy machine, no one to be told, and drills that only people start."""
+    text = (EXAMPLES / "print-on-demand.yaml").read_text()
+    detection = PLAN[PLAN.index("detection:"):PLAN.index("\nchecks:")]
+    place = f'endpoint: "{aws.endpoint}", '
+    for old, new in {
+        "https://east.printapp.example.com": f"http://{EAST.address}",
+        "https://west.printapp.example.com": f"http://{WEST.address}",
+        "detection: {lease: {handover: 30s}}\n": f"{detection.rstrip()}\n  cool_down: 1s\n",
+        "with: {namespace": f"with: {{{place}namespace",
+        "with: {group": f"with: {{{place}group",
+        "with: {zone": f"with: {{{place}zone",
+        "d-a1b2c3d4e5.execute-api.us-east-1.amazonaws.com": api(EAST),
+        "d-f6g7h8i9j0.execute-api.us-west-2.amazonaws.com": api(WEST),
+        "keep: 7d": "keep: 2d",
+        "for: 10m": "for: 15s",
+        "    down_after: 1\n": "    down_after: 1\n    every: 2s\n",
+        "  daily-state:": f"  steering: {{uses: route53.steering, with: {{{place[:-2]}}}, every: 2s}}\n  daily-state:",
+        "distribution: EDFDVBD6EXAMPLE": f"{place}distribution: {distributions[0]}",
+        "distribution: E2QWRUHAPOMQZL": f"{place}distribution: {distributions[1]}",
+        "stay: 1h": "stay: 1s",
+    }.items():
+        text = changed(text, old, new)
+    for old, new in {
+        f"https://{STATIC}": f"http://{STATIC}:5000", f"https://{NAME}": f"http://{NAME}", "for: 1m": "for: 4s",
+        "every: 30s, timeout: 15s": "every: 2s, timeout: 15s", "every: 10s": "every: 1s", "backoff: 30s": "backoff: 2s",
+    }.items():
+        text = text.replace(old, new)
+    # None is due by itself.
+    text = re.sub(r"(?m)^(  [\w-]+: \{scenario: .*)\}$", r"\1, blocked: [2020-01-01..2099-01-01]}", text)
+    return text[:text.index("communications:")] + "communications: {post_mortem: 3d, channels: {incidents: {uses: log}}}\n"
+
+
+def agents_file(aws: AWS, region: Region, postgres: Postgres, directory: Path, distributions: list[str]) -> str:
+    """But for the fence: here the two agents of a region have different ones."""
+    text = (EXAMPLES / f"print-on-demand/{region.name}.yaml").read_text()
+    text = text[text.index("databases:"):]
+    for old, new in {
+        "/etc/holdfast/main.dsn": postgres.databases(region)["main"]["dsn_file"], "/srv/infrastructure": str(directory / "infrastructure"),
+        "origin/main": "main", "EDFDVBD6EXAMPLE": distributions[0], "E2QWRUHAPOMQZL": distributions[1],
+        "npm": str(directory / "npm"), "/srv/printapp": str(directory),
+    }.items():
+        text = text.replace(old, new)
+    text = re.sub("(parameter_store|lambda|s3|cloudfront|cloudformation|rds|source): {", rf'\1: {{endpoint: "{aws.endpoint}", ', text)
+    return str(changed(text, "    rds:\n", f'    rds:\n      endpoint: "{aws.endpoint}"\n'))
+
+
+def allow_what_the_plan_needs(world: World, aws: AWS, file: Path) -> None:
+    """From now on each region has the rights that `holdfast plan iam` prints for it, and no others."""
+    options = [option for region in SERVING for option in ("--agent", str(world.directory / f"{region.agents[0]}.yaml"))]
+    printed = json.loads(world.cluster.tool.run("plan", "iam", str(file), *options, "--output", "json"))
+    for region, one in zip((WITNESS, *SERVING), printed, strict=True):
+        aws.order("POLICY", region.address, json.dumps(one["policy"]))
+
+
+# What people do, and what must come of it
+
+def approve_all(world: World) -> None:
+    """A person who agrees to what scenarios ask."""
+    while True:
+        for one in world.journal.all("question.asked", lambda fields: "scenario" in fields["subject"]):
+            if not world.journal.all("question.answered", lambda fields, one=one: fields["question"] == one["id"]):
+                world.order("approve", one["id"])
+        time.sleep(0.2)
+
+
+def by_hand(world: World, region: Region, *words: str, agent: int = 0) -> str:
+    """What an administrator does on the host of an agent there."""
+    environment = [f"{name}={value}" for name, value in world.cluster.environment.items()]
+    command = [str(world.cluster.binaries / "holdfast-agent"), *words, "--config", str(world.directory / f"{region.agents[agent]}.yaml")]
+    return str(inside(region, "timeout", str(DEADLINE), "env", *environment, *command))
+
+
+def expect_runbook(world: World, scenario: str, since: float, is_disturbed: bool = True) -> None:
+    """The scenario runs once, and succeeds, though the agent dies that has got its first step."""
+    # The steps before the fence of a planned move are an execution of their own.
+    started = world.record("execution.started", 2 * DEADLINE, since, lambda one: one["scenario"] == scenario and "preparing" not in one)
+    if is_disturbed:
+        step = world.record("execution.stepStarted", matches=lambda fields: fields["execution"] == started["id"] and "agent" in fields)
+        world.cluster.units.kill(step["agent"])
+        world.cluster.start_agent(step["agent"])
+    ended = world.record("execution.ended", 2 * DEADLINE, since, lambda fields: fields["execution"] == started["id"])
+    expect(ended["outcome"] == "succeeded", f"{scenario} succeeds: {ended}")
+
+
+def expect_served(world: World, shop: Shop, region: Region) -> None:
+    """The application was deployed there, and uses the database there, which is an instance of its own. Customers get there."""
+    aws = shop.aws
+    instance = aws.call(f"rds@{region.name}", "describe_db_instances", DBInstanceIdentifier=INSTANCES[region.name])["DBInstances"][0]
+    expect("ReadReplicaSourceDBInstanceIdentifier" not in instance, f"{INSTANCES[region.name]} is no replica any more")
+    expect(instance["MultiAZ"], "it has a standby in another zone")
+    host = aws.call(f"ssm@{region.name}", "get_parameter", Name="/printapp/prod/db-host")["Parameter"]["Value"]
+    expect(host == instance["Endpoint"]["Address"], f"the parameter has its address, not {host}")
+    wanted = {f"{region.name} run deploy:prod", f"{region.name} run restart:prod", f"run test:smoke -- --url http://{region.address}"}
+    expect(wanted <= set(shop.scripts), f"the application's scripts have run: {shop.scripts}")
+    world.wait_for_orders(region)
+    expect(world.token().endswith(f"region={region.name}"), f"the name leads to {region.name}")
+
+
+def expect_nothing_refused(shop: Shop) -> None:
+    refusals = json.loads(shop.aws.order("REFUSALS"))
+    expect(not refusals, f"every request is as AWS's models and the printed policies allow it: {sorted(set(refusals))}")
+
+
+def version(shop: Shop, function: str, region: Region = EAST) -> str:
+    return str(shop.aws.call(f"lambda@{region.name}", "get_alias", FunctionName=function, Name="live")["FunctionVersion"])
+
+
+def distribution(aws: AWS) -> str:
+    """To which the name leads."""
+    for one in aws.call("cloudfront", "list_distributions")["DistributionList"]["Items"]:
+        settings = aws.call("cloudfront", "get_distribution_config", Id=one["Id"])["DistributionConfig"]
+        if STATIC in settings["Aliases"].get("Items", []):
+            return str(one["Id"])
+    raise Failure(f"{STATIC} leads to no distribution")
+
+
+def order(world: World, *words: str) -> None:
+    world.order(*words).must_be(DONE)

@@ -1,0 +1,1 @@
+"""deploy/demo: a regional failure to watch."""

@@ -1,0 +1,1 @@
+"""Where programs run: network namespaces, hosts in namespaces, and hosts with systemd."""

@@ -1,0 +1,1 @@
+"""What runs beside Holdfast: PostgreSQL, BIND, the pager, shops and AWS."""

@@ -1,0 +1,51 @@
+"""Services of AWS (moto) in the witness region's network, with signatures and rights verified."""
+
+import json
+import subprocess
+import threading
+from pathlib import Path
+from typing import Any
+
+from testbed.hosts.regions import WITNESS
+from testbed.paths import ROOT
+from testbed.support.programs import Failure
+
+PORT = 5000
+REGION = "us-east-1"
+
+
+class AWS:
+    """It ends with this process: it reads its input from here until that ends."""
+
+    def __init__(self, directory: Path) -> None:
+        self.endpoint = f"http://{WITNESS.address}:{PORT}"
+        # Held from an order until its answer.
+        self.turn = threading.Lock()
+        python, script = ROOT / ".build/python/bin/python3", ROOT / "Tests/TestSupport/aws.py"
+        command = ["nsenter", f"--net={WITNESS.network}", str(python), str(script), str(PORT), WITNESS.address]
+        log = (directory / "aws.log").open("w")
+        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, text=True)
+        keys = self.read().split()
+        if len(keys) != 2:
+            raise Failure("there is no moto: run deploy/install test")
+        self.credentials = directory / "aws.credentials"
+        self.credentials.write_text(f"[default]\naws_access_key_id = {keys[0]}\naws_secret_access_key = {keys[1]}\n")
+
+    def read(self) -> str:
+        return self.process.stdout.readline() if self.process.stdout else ""
+
+    def order(self, *words: str) -> str:
+        """What Tests/TestSupport/aws.py understands."""
+        with self.turn:
+            if self.process.stdin:
+                self.process.stdin.write("\t".join(words) + "\n")
+                self.process.stdin.flush()
+            answer = self.read().strip()
+        if answer.startswith("failed: "):
+            raise Failure(f"{words[0]} {answer}")
+        return answer
+
+    def call(self, service: str, operation: str, **parameters: Any) -> dict[str, Any]:
+        """Does what boto3 does, as a user who may do everything; `SERVICE@REGION` is the one of another region."""
+        answer: dict[str, Any] = json.loads(self.order("CALL", service, operation, json.dumps(parameters)))
+        return answer

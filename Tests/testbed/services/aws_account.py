@@ -1,0 +1,134 @@
+"""What the print-on-demand application has on AWS."""
+
+import json
+import threading
+import time
+from pathlib import Path
+
+from testbed.hosts.regions import EAST, NAME, PRIMARY, SERVING, WEST, WITNESS, Region
+from testbed.services import nameserver
+from testbed.services.aws import AWS
+from testbed.support.programs import run
+
+STATIC = f"static.{NAME}"
+#: What AWS calls its regions is what the plan calls them.
+BUCKETS = {EAST.name: "printapp-assets", WEST.name: "printapp-assets-west"}
+INSTANCES = {EAST.name: "printapp-db", WEST.name: "printapp-db-replica"}
+KEYS = ["app.css", *(f"{number}.css" for number in range(50)), "déjà vu & 100%.css"]
+TEMPLATE = "Resources: {Alarms: {Type: 'AWS::SNS::Topic'}}\n"
+
+
+def fill(aws: AWS, directory: Path) -> list[str]:
+    """Returns the ids of the distribution and of its spare."""
+    stack(aws, directory)
+    for region in SERVING:
+        functions(aws, region)
+        objects(aws, region, directory)
+    databases(aws)
+    distributions = [distribute(aws, [STATIC]), distribute(aws, [])]
+    addresses = {NAME: EAST, STATIC: WITNESS} | {api(region): region for region in SERVING}
+    spare = aws.call("cloudfront", "get_distribution", Id=distributions[1])["Distribution"]["DomainName"]
+    records = [*(f"{name}. A 2 {region.address}" for name, region in addresses.items()), f'_{STATIC}. TXT 2 "{spare}"']
+    zone = aws.order("ZONE", NAME, "public", *records)
+    threading.Thread(target=serve_zone, args=[aws, zone, directory], daemon=True).start()
+    return distributions
+
+
+def functions(aws: AWS, region: Region) -> None:
+    """Their aliases lead to the third version."""
+    if region is EAST:
+        aws.call("iam", "create_role", RoleName="function", AssumeRolePolicyDocument="{}")
+    service = f"lambda@{region.name}"
+    for name in ("printapp-api", "printapp-api-test"):
+        aws.call(
+            service, "create_function", FunctionName=name, Runtime="python3.11", Handler="main.run",
+            Role="arn:aws:iam::123456789012:role/function", Code={"ZipFile": "UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="})
+        for number in range(3):
+            aws.call(service, "update_function_configuration", FunctionName=name, Description=f"release {number}")
+            aws.call(service, "publish_version", FunctionName=name)
+        aws.call(service, "create_alias", FunctionName=name, Name="live", FunctionVersion="3")
+    aws.call(f"logs@{region.name}", "create_log_group", logGroupName="/aws/lambda/printapp-api")
+
+
+def objects(aws: AWS, region: Region, directory: Path) -> None:
+    """Each bucket is copied elsewhere."""
+    bucket = BUCKETS[region.name]
+    artifacts = bucket.replace("assets", "artifacts")
+    aws.order("KEEP", bucket)
+    aws.order("KEEP", artifacts)
+    file = directory / "asset"
+    file.write_text("body {}")
+    for key in KEYS:
+        aws.order("PUT", f"{bucket}/assets/{key}", "180", str(file))
+    rule = {"ID": "all", "Status": "Enabled", "Prefix": "", "Destination": {"Bucket": "arn:aws:s3:::printapp-copies"}}
+    if region is EAST:
+        aws.order("KEEP", "printapp-copies")
+    for name in bucket, artifacts:
+        aws.call("s3", "put_bucket_replication", Bucket=name, ReplicationConfiguration={
+            "Role": "arn:aws:iam::123456789012:role/function", "Rules": [rule]})
+
+
+def databases(aws: AWS) -> None:
+    aws.call(
+        "rds", "create_db_instance", DBInstanceIdentifier="printapp-db", DBInstanceClass="db.t3.micro", Engine="postgres",
+        AllocatedStorage=20, MasterUsername="owner", MasterUserPassword="not-a-secret", BackupRetentionPeriod=7,
+        Tags=[{"Key": "copied-to", "Value": WEST.name}])
+    aws.call(
+        f"rds@{WEST.name}", "create_db_instance_read_replica", DBInstanceIdentifier="printapp-db-replica",
+        SourceDBInstanceIdentifier=f"arn:aws:rds:{EAST.name}:123456789012:db:printapp-db")
+    for region in SERVING:
+        host = "printapp-db.example.com"
+        aws.call(f"ssm@{region.name}", "put_parameter", Name="/printapp/prod/db-host", Value=host, Type="String")
+
+
+def measure(aws: AWS, region: Region, metric: str, value: float, minutes: int, **dimensions: str) -> None:
+    """The figure of a minute so long ago."""
+    names = [{"Name": name, "Value": text} for name, text in dimensions.items()]
+    data = {"MetricName": metric.split("/")[-1], "Value": value, "Timestamp": int(time.time()) - minutes * 60, "Dimensions": names}
+    aws.call(f"cloudwatch@{region.name}", "put_metric_data", Namespace=metric.rpartition("/")[0], MetricData=[data])
+
+
+def distribute(aws: AWS, names: list[str]) -> str:
+    origin = {"Id": "assets", "DomainName": f"{BUCKETS[EAST.name]}.s3.amazonaws.com", "OriginPath": "/assets",
+              "S3OriginConfig": {"OriginAccessIdentity": ""}}
+    behaviour = {"TargetOriginId": "assets", "ViewerProtocolPolicy": "allow-all", "MinTTL": 60,
+                 "ForwardedValues": {"QueryString": False, "Cookies": {"Forward": "none"}}}
+    made = aws.call("cloudfront", "create_distribution", DistributionConfig={
+        "CallerReference": f"{names}", "Comment": "", "Enabled": True, "Origins": {"Quantity": 1, "Items": [origin]},
+        "Aliases": {"Quantity": len(names), "Items": names}, "DefaultCacheBehavior": behaviour})
+    return str(made["Distribution"]["Id"])
+
+
+def stack(aws: AWS, directory: Path) -> None:
+    """The infrastructure is as its template in git says."""
+    repository = directory / "infrastructure"
+    run("git", "init", "--quiet", "--initial-branch", "main", repository)
+    (repository / "printapp.yaml").write_text(TEMPLATE)
+    run("git", "-C", repository, "add", ".")
+    run("git", "-C", repository, "-c", "user.name=ada", "-c", "user.email=ada@example.com", "commit", "--quiet", "-m", "First")
+    for region in SERVING:
+        aws.call(f"cloudformation@{region.name}", "create_stack", StackName="printapp", TemplateBody=TEMPLATE)
+
+
+def api(region: Region) -> str:
+    """The name that stands for API Gateway's."""
+    return f"api-{region.name}.{NAME}"
+
+
+def serve_zone(aws: AWS, zone: str, directory: Path) -> None:
+    """What Route 53's name servers do: BIND says what the zone has."""
+    told: list[str] = []
+    while True:
+        records = json.loads(aws.order("ANSWERS", zone))
+        if records != told:
+            names = {line.split()[0] for line in [*told, *records]}
+            lines = [f"update delete {name} {kind}" for name in names for kind in ("A", "TXT")]
+            sets = [line.split(" ", 3) for line in records]
+            addresses = {name: (ttl, values) for name, kind, ttl, values in sets if kind == "A"}
+            for name, kind, ttl, values in sets:
+                if ttl == "alias":
+                    ttl, values = addresses[values.split()[0]]
+                lines += [f"update add {name} {ttl} {kind} {value}" for value in values.split("|")]
+            run("nsupdate", "-k", directory / nameserver.KEY_FILE, input="\n".join([f"server {PRIMARY}", *lines, "send", ""]))
+            told = records
+        time.sleep(0.3)

@@ -1,0 +1,1 @@
+"""deploy/applications: Gitea and Django under write load."""

@@ -1,0 +1,53 @@
+"""Clients that write to one application in both regions all the time, wherever DNS points."""
+
+import http.client
+import threading
+import time
+from dataclasses import dataclass
+from itertools import count
+
+from testbed.clusters.systemd import Machine
+from testbed.suites.applications.products import Application
+
+
+@dataclass(frozen=True)
+class Write:
+    key: str
+    host: Machine
+    sent: float
+    answered: float
+    is_confirmed: bool
+
+
+class Load:
+    #: In seconds, between a client's writes.
+    PAUSE = 0.3
+
+    def __init__(self, application: Application, hosts: list[Machine]) -> None:
+        self.application = application
+        self.writes: list[Write] = []
+        #: The keys of confirmed writes that a failover has lost, within what it announced.
+        self.written_off: set[str] = set()
+        for host in hosts:
+            threading.Thread(target=self.keep_writing, args=(host,), daemon=True).start()
+
+    def keep_writing(self, host: Machine) -> None:
+        for number in count():
+            key, sent = f"{host.address}-{number}", time.monotonic()
+            try:
+                is_confirmed = self.application.write(host.address, key)
+            except (OSError, http.client.HTTPException):
+                is_confirmed = False
+            self.writes.append(Write(key, host, sent, time.monotonic(), is_confirmed))
+            time.sleep(self.PAUSE)
+
+    def sent_to(self, host: Machine, since: float = 0) -> list[Write]:
+        return [one for one in self.writes.copy() if one.host is host and one.sent > since]
+
+    def confirmed(self, host: Machine, since: float = 0) -> list[Write]:
+        return [one for one in self.sent_to(host, since) if one.is_confirmed]
+
+    def writers(self) -> list[Machine]:
+        """The hosts in the order in which they have confirmed writes: each change of the writer is one more."""
+        confirmed = sorted((one for one in self.writes.copy() if one.is_confirmed), key=lambda one: one.sent)
+        return [one.host for index, one in enumerate(confirmed) if index == 0 or confirmed[index - 1].host is not one.host]

@@ -1,0 +1,48 @@
+"""Starts each run in namespaces of its own; deploy/applications starts this."""
+
+import argparse
+import shutil
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from testbed.suites.applications.cluster import MODES
+from testbed.suites.applications.products import INSTALLED, Gitea
+from testbed.support.programs import NEEDS_PROGRAMS
+
+RUNS = [*((name, mode) for name in ("gitea", "django") for mode in MODES), ("both", "tcp")]
+APART = ["unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child"]
+
+
+def passes(binaries: str, name: str, mode: str) -> bool:
+    if name != "django" and not Gitea.PROGRAM.exists():
+        print(f"SKIPPED {name} {mode}: Gitea comes from conda-forge, and there is no micromamba", flush=True)
+        return True
+    print(f"== {name} {mode}", flush=True)
+    logs = INSTALLED / "failed" / f"{name}-{mode}"
+    shutil.rmtree(logs, ignore_errors=True)
+    with tempfile.TemporaryDirectory(prefix="holdfast-applications-") as work:
+        command = [*APART, sys.executable, "-B", str(Path(__file__).with_name("claims.py")), binaries, work, str(logs), name, mode]
+        return subprocess.run(command, stdin=subprocess.DEVNULL, check=False).returncode == 0
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="deploy/applications")
+    parser.add_argument("--binaries")
+    parser.add_argument("application", nargs="?", choices=["gitea", "django", "both"])
+    parser.add_argument("mode", nargs="?", choices=MODES)
+    options = parser.parse_args()
+    runs = [(name, mode) for name, mode in RUNS if options.application in (None, name) and options.mode in (None, mode)]
+    if not runs:
+        parser.error("the two run side by side only by tcp")
+    if not options.binaries:
+        return NEEDS_PROGRAMS
+    failed = [f"{name} {mode}" for name, mode in runs if not passes(options.binaries, name, mode)]
+    if failed:
+        print(f"deploy/applications: failed: {', '.join(failed)}; the logs are in {INSTALLED / 'failed'}", file=sys.stderr)
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

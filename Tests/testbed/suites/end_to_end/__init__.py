@@ -1,0 +1,1 @@
+"""deploy/end-to-end: scenarios with one controller."""

@@ -1,0 +1,27 @@
+"""The scenarios of the world with one controller; deploy/end-to-end starts this."""
+
+import argparse
+import sys
+from pathlib import Path
+
+from testbed.support import trials
+
+SCENARIOS = Path(__file__).parent / "scenarios"
+# Those that prove what no cheaper test does.
+GATE = SCENARIOS / "gate"
+
+
+def main() -> int:
+    names = ", ".join(trials.files(SCENARIOS))
+    options = argparse.ArgumentParser(prog="deploy/end-to-end")
+    options.add_argument("names", nargs="*", metavar="NAME", help=names)
+    options.add_argument("--gate", action="store_true", help="only those of the gate")
+    options.add_argument("--binaries", help=argparse.SUPPRESS)
+    options.add_argument("--at-once", type=int, default=1, metavar="N", help="so many scenarios at a time")
+    options.add_argument("--output", choices=["text", "json"], default="text")
+    chosen = options.parse_args()
+    return trials.run(GATE if chosen.gate else SCENARIOS, "testbed.clusters.printshop.world:World", chosen)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,91 @@
+"""A drill moves the application with its PostgreSQL to the standby and back, as soon as people agree, and no order is lost.
+
+If the standby fails while it serves, the application comes home as after any other failure, and the drill is cut short.
+"""
+
+import time
+from datetime import UTC, datetime, timedelta
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+
+from testbed.clients.orders import orders
+from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.plans import changed, with_planned_moves, with_promotion
+from testbed.clusters.printshop.postgres import Postgres, begin, looked_at
+from testbed.clusters.printshop.world import World
+from testbed.hosts.regions import APPLICATION, EAST, WEST, WITNESS
+from testbed.support.answer import DONE, expect
+
+SECONDS = 65
+SCHEDULED, ORDERED = "scheduled", "ordered"
+
+
+def run(world: World) -> None:
+    postgres = begin(world, with_drills(with_planned_moves(with_promotion(looked_at(PLAN)))))
+    taken = postgres.start_customer("customer", WITNESS, EAST, WEST)
+    world.wait_for("orders to be taken", lambda: len(orders(taken)) > 100)
+    world.prove(nothing_moves_until_people_agree)
+    world.prove(it_moves_there_and_back_and_loses_no_order, postgres, taken)
+    world.prove(a_failure_of_the_standby_cuts_it_short, taken)
+
+
+def with_drills(plan: str) -> str:
+    """One is due in a moment. The other runs only by order, and stays for as long as drills usually do."""
+    drills = f"""
+drills:
+  {SCHEDULED}: {{scenario: switchover, every: 2m, window: "{hours(-1, 11)}", stay: 15s}}
+  {ORDERED}: {{scenario: switchover, every: 365d, window: "{hours(12, 22)}", approval: false}}
+"""
+    return changed(plan, "\ncommunications:\n", f"{drills}\ncommunications:\n")
+
+
+def hours(first: int, last: int) -> str:
+    """A window of every day that begins and ends so many hours from now."""
+    now = datetime.now(UTC)
+    return "-".join(f"{now + timedelta(hours=hour):%H:%M}" for hour in (first, last))
+
+
+def nothing_moves_until_people_agree(world: World) -> None:
+    world.wait_for("the drill to be due", lambda: "waits: no one has agreed yet" in world.operate("drill", "list").text)
+    world.expect_unmoved(EAST, 0)
+
+
+def it_moves_there_and_back_and_loses_no_order(world: World, postgres: Postgres, taken: Path) -> None:
+    agreed = time.time()
+    world.order("approve", world.ask("status")["questions"][0]["id"]).must_be(DONE)
+    world.expect_move(WEST, agreed)
+    away = time.time()
+    expect(drill(world, SCHEDULED).get("away") == WEST.name, "people see where it is")
+    world.wait_for("orders to be taken there", lambda: orders(taken)[-1].asked > away)
+    world.expect_move(EAST, away)
+    expect(drill(world, SCHEDULED)["last"]["outcome"] == "succeeded", "the drill has succeeded")
+    alarms = world.journal.all("notification.delivered", lambda one: not one["title"].startswith("Drill: "))
+    expect(not alarms, f"no message looks like an emergency: {alarms}")
+    noted = orders(taken)
+    lost = {one.number for one in noted} - postgres.kept(EAST)
+    expect(not lost, f"every order that was confirmed is at home: {sorted(lost)[:3]}")
+    breaks = sorted(after.taken - before.taken for before, after in pairwise(noted))[-2:]
+    print(f"none of {len(noted)} orders is lost; the longest breaks were {breaks[0]:.2f} s and {breaks[1]:.2f} s")
+
+
+def a_failure_of_the_standby_cuts_it_short(world: World, taken: Path) -> None:
+    world.wait_for("all to be well for a drill", lambda: not drill(world, ORDERED)["obstacles"])
+    began = time.time()
+    world.order("drill", "run", APPLICATION, ORDERED).must_be(DONE)
+    world.expect_move(WEST, began)
+    world.wait_for("home to be ready", lambda: world.dry_run("failback").code == DONE)
+    killed = time.time()
+    world.cluster.kill_region(WEST)
+    world.expect_move(EAST, killed)
+    committed, moved = world.recorded("failover.epochCommitted", killed)
+    expect("scenario" in moved["cause"], f"the plan's own scenario brings it home: {moved}")
+    ended = drill(world, ORDERED)
+    expect(ended["last"]["outcome"] == "aborted" and "away" not in ended, f"the drill is cut short: {ended}")
+    first = world.wait_for("orders to be taken at home", lambda: next((one for one in orders(taken) if one.asked > committed), None))
+    print(f"orders are taken at home {first.taken - killed:.2f} s after the standby is lost")
+
+
+def drill(world: World, name: str) -> dict[str, Any]:
+    """What `holdfast drill list` tells of it."""
+    return next(one for one in world.ask("drill", "list") if one["drill"] == name)

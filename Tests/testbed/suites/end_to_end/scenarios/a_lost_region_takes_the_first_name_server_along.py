@@ -1,0 +1,32 @@
+"""The lost region has the first name server of every host, so that each look-up takes five seconds from then on. The checks ask by name.
+
+They go on with the last addresses, and the application moves.
+"""
+
+import time
+
+from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.plans import changed
+from testbed.clusters.printshop.world import World
+from testbed.hosts import network
+from testbed.hosts.regions import EAST, NAME, PRIMARY, SERVING, WEST
+from testbed.services.updates import update
+
+
+def run(world: World) -> None:
+    world.build()
+    plan = PLAN
+    for region in SERVING:
+        update(world.directory, f"update add {region.name}.{NAME} 300 A {region.address}")
+        plan = changed(plan, f'web: "http://{region.address}"', f'web: "http://{region.name}.{NAME}"')
+    world.start_cluster()
+    world.apply_plan(plan)
+    world.watch_until_ready()
+
+    lost = time.time()
+    network.cut_off(EAST)
+    (world.directory / "resolv.conf").write_text(f"nameserver {EAST.address}\nnameserver {PRIMARY}\n")
+    network.inside(WEST, "getent", "ahosts", f"{WEST.name}.{NAME}")
+    print(f"a look-up takes {time.time() - lost:.1f} s")
+    world.expect_move(WEST, lost)
+    print(f"customers are served after {time.time() - lost:.1f} s")

@@ -1,0 +1,58 @@
+"""A failover that would lose too much of a real PostgreSQL is held with its figures, and no region is fenced for it.
+
+It goes on when a person accepts just that loss.
+"""
+
+import re
+import time
+
+from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.plans import with_promotion
+from testbed.clusters.printshop.postgres import PORT, begin, looked_at
+from testbed.clusters.printshop.world import World
+from testbed.hosts import network
+from testbed.hosts.regions import APPLICATION, EAST, OPERATOR, PAGE_PORT, WEST, Region
+from testbed.support.answer import DONE, REFUSED, expect
+
+SECONDS = 65
+# In seconds. A standby that keeps up loses less, also on a busy machine.
+RPO = 20
+
+
+def run(world: World) -> None:
+    begin(world, with_promotion(looked_at(world.with_long_leases(PLAN), RPO)))
+    expect(summary(world, EAST, "db").startswith("primary, takes writes, "), "the primary takes a write")
+    expect(summary(world, WEST, "db").startswith("standby, "), "the standby takes none, and is not unfit for that")
+    world.wait_for("the standby to stream", lambda: "streaming" in summary(world, WEST, "lag"))
+
+    # The standby cannot hear its source, and everything else goes on.
+    network.obstruct(EAST, f"input iifname eth0 tcp dport {PORT}")
+    world.wait_for("the lag to be too great", lambda: "dataLoss" in world.dry_run().text)
+    expect(summary(world, WEST, "lag").startswith("warning: "), "the check warns, and does not fail")
+
+    # From outside the region looks down, but it serves all the same.
+    began = time.time()
+    network.obstruct(EAST, f"input iifname eth0 tcp dport {PAGE_PORT}")
+    held = world.record("failover.held", since=began)
+    told = {denial["gate"]: denial["reason"] for denial in held["denials"]}
+    expect(list(told) == ["dataLoss"], f"the loss holds it, and nothing else: {held}")
+    expect(re.search(r" [1-9]\d* bytes behind", told["dataLoss"]), f"the source tells where its log ends: {told}")
+    world.record("notification.delivered", since=began, matches=lambda one: "failover held" in one["title"])
+    expect([one["gate"] for one in world.application()["heldBy"]] == ["dataLoss"], "`status` shows it")
+    world.expect_unmoved(EAST, began)
+    world.expect_serving(EAST, began)
+
+    move = ("failover", APPLICATION, "--to", WEST.name, "--no-follow")
+    world.order(*move).must_be(REFUSED, "would lose")
+    world.order(*move, "--accept-loss", "21s").must_be(REFUSED, "would lose")
+    world.order(*move, "--accept-loss", "30m", reason="they are printed by hand").must_be(DONE)
+    world.expect_move(WEST, began)
+    cause = world.record("failover.epochCommitted", since=began)["cause"]["failover"]
+    expect((cause["by"], cause["reason"]) == (OPERATOR, "they are printed by hand"), f"who moved it, and why: {cause}")
+    expect(cause["acceptedLoss"], f"by which override: {cause}")
+
+
+def summary(world: World, region: Region, check: str) -> str:
+    """What the region's first agent said last of one check."""
+    agent = next(one for one in world.ask("agents") if one["agent"] == region.agents[0])
+    return next((one["latest"]["summary"] for one in agent["checks"] if one["check"] == check), "")

@@ -1,0 +1,22 @@
+"""The example plan for AWS once more, while agents die whenever they have noted something about a step: what comes of it is the same."""
+
+from testbed.clusters.printshop.deaths import Deaths
+from testbed.clusters.printshop.print_on_demand import STORIES, a_lost_region_is_left, begin
+from testbed.clusters.printshop.world import World
+from testbed.hosts.regions import EAST, SERVING
+
+SECONDS = 400
+
+
+def run(world: World) -> None:
+    aws = begin(world)
+    agents = [agent for region in SERVING for agent in region.agents]
+    count = 0
+    for story in STORIES:
+        # In a lost region, agents stay dead.
+        mortal = EAST.agents if story is a_lost_region_is_left else agents
+        with Deaths(world.cluster, mortal, "/hooks", 8, lambda: len(world.journal.records)) as deaths:
+            world.prove(story, aws)
+        count += deaths.count
+    world.wait_for("a controller to lead", lambda: set(world.verdicts().values()) - {None})
+    print(f"agents died {count} times")

@@ -1,0 +1,30 @@
+"""The example plan for AWS once more, while the controller dies again and again right after a record: what comes of it is the same."""
+
+import sqlite3
+from contextlib import closing
+
+from testbed.clusters.printshop.cluster import CONTROLLER
+from testbed.clusters.printshop.deaths import Deaths
+from testbed.clusters.printshop.print_on_demand import STORIES, begin
+from testbed.clusters.printshop.world import World
+
+SECONDS = 400
+DATABASE = "coordination.sqlite"
+
+
+def run(world: World) -> None:
+    aws = begin(world)
+    count = 0
+    for story in STORIES:
+        with Deaths(world.cluster, [CONTROLLER], DATABASE, 3, lambda: records(world)) as deaths:
+            world.prove(story, aws)
+        count += deaths.count
+    world.wait_for("a controller to lead", lambda: set(world.verdicts().values()) - {None})
+    print(f"the controller died {count} times")
+
+
+def records(world: World) -> int:
+    """Without those that each beginning adds."""
+    with closing(sqlite3.connect(world.cluster.data_directory() / DATABASE)) as database:
+        query = "SELECT count(*) FROM journal WHERE instr(bytes, CAST('leaderElected' AS BLOB)) = 0"
+        return int(database.execute(query).fetchone()[0])

@@ -1,0 +1,90 @@
+"""The only controller is killed in the middle of moves: the next one goes on, and no order is lost and no step left out or repeated.
+What hooks printed is still known.
+
+A name server of the zone dies with the region, and delays no move.
+"""
+
+import time
+from pathlib import Path
+
+from testbed.clusters.printshop import hooks
+from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.plans import with_hooks_before_dns
+from testbed.clusters.printshop.world import World
+from testbed.hosts.regions import APPLICATION, EAST, SECONDARY, WEST, WITNESS
+from testbed.support.answer import DONE, expect
+
+SECONDS = 45
+NAMES = ("copy", "count", "warm")
+
+
+def run(world: World) -> None:
+    parts = [Part(world.directory, name) for name in NAMES]
+    quick = {name: hooks.Hook(world.directory, f"{name}-west", "true") for name in NAMES}
+    slow = {part.hook.name: part.hook for part in parts}
+    found = hooks.of_region(WEST, **quick) | hooks.of_region(EAST, **slow)
+    world.begin(with_hooks_before_dns(PLAN, *NAMES), found)
+    world.prove(a_move_that_was_ordered_happens)
+    world.prove(a_failover_goes_on_where_it_was, *parts)
+
+
+class Part:
+    """A step of the runbook that lasts until the test lets it end."""
+
+    def __init__(self, directory: Path, name: str) -> None:
+        self.may_end, self.has_ended = directory / f"{name}.may-end", directory / f"{name}.has-ended"
+        script = f"echo {name} begins; until test -e {self.may_end}; do sleep 0.1; done; echo {name} ends; touch {self.has_ended}"
+        self.hook = hooks.Hook(directory, name, script)
+
+
+def a_move_that_was_ordered_happens(world: World) -> None:
+    ordered = time.time()
+    world.order("switchover", APPLICATION, "--to", WEST.name, "--no-follow").must_be(DONE)
+    restart(world)
+    world.expect_move(WEST, ordered)
+    expect(not world.journal.all("failover.proposalClosed"), "the move was not given up")
+    world.wait_until_movable()
+
+
+def a_failover_goes_on_where_it_was(world: World, copy: Part, count: Part, warm: Part) -> None:
+    units = world.cluster.units
+    killed = time.time()
+    units.kill("named-secondary", *(unit.name for unit in units.of(WEST)))
+
+    # The lease of the dead region is waited for.
+    world.record("failover.proposalOpened", since=killed)
+    restart(world)
+    # The step still runs when the next controller asks.
+    world.wait_for("the first step", lambda: copy.hook.runs)
+    restart(world)
+    heard = len(EAST.agents) + len(WITNESS.agents)
+    world.wait_for("the agents to be back", lambda: world.connected() == heard)
+    copy.may_end.touch()
+    # The step has ended when the next controller asks.
+    world.wait_for("the second step", lambda: count.hook.runs)
+    expect(copy.has_ended.exists(), "the second step begins when the first has ended")
+    world.cluster.kill_controller()
+    count.may_end.touch()
+    world.wait_for("the second step to end without a controller", count.has_ended.exists)
+    world.cluster.start_controller()
+    # Right between two steps, as far as that can be hit.
+    warm.may_end.touch()
+    world.wait_for("the third step", lambda: warm.hook.runs)
+    restart(world)
+
+    world.expect_move(EAST, killed)
+    runs = {part.hook.name: part.hook.runs for part in (copy, count, warm)}
+    expect(set(runs.values()) == {1}, f"every hook ran once: {runs}")
+    execution = world.record("execution.ended", since=killed)["execution"]
+    restart(world)
+    printed = [line["text"].strip() for line in world.execution(execution)["output"]]
+    expect(printed == [f"{name} {what}" for name in NAMES for what in ("begins", "ends")], f"all lines are there: {printed}")
+    steps = {one["id"]: one["state"] for one in world.execution(execution)["steps"]}
+    expect(set(steps.values()) == {"succeeded"}, f"no step is left out: {steps}")
+    dns = world.step(execution, "dns")
+    expect(SECONDARY in dns["reason"], f"the step names the name server that is silent: {dns}")
+
+
+def restart(world: World) -> None:
+    world.cluster.kill_controller()
+    world.cluster.start_controller()

@@ -1,0 +1,54 @@
+"""A guardian keeps its lease when it or its controller is restarted: the fence stays open, and no page is sent."""
+
+import os
+import time
+
+from testbed.clusters.printshop.cluster import CONTROLLER, PLAN
+from testbed.clusters.printshop.world import LONG_LEASE, World
+from testbed.hosts.regions import EAST
+from testbed.support import programs
+from testbed.support.answer import expect
+
+SECONDS = 35
+# In seconds. What a controller leaves to guardians when it stops is longer.
+AWAY = LONG_LEASE + 2
+
+
+def run(world: World) -> None:
+    world.begin(world.with_long_leases(PLAN))
+    world.prove(only_threads_that_renew_outrank_their_unit)
+    world.prove(a_guardian_goes_on_with_the_lease_of_the_one_before)
+    world.prove(the_only_controller_may_be_away_for_longer_than_a_lease)
+
+
+def only_threads_that_renew_outrank_their_unit(world: World) -> None:
+    for name, raised in (CONTROLLER, []), (EAST.agents[0], ["hf-fence", "hf-lease"]):
+        process = world.cluster.program(name).process.pid
+        threads = [line.split(maxsplit=1) for line in programs.run("ps", "-L", "-o", "nice=,comm=", "-p", process).splitlines()]
+        others = sorted((thread, int(nice)) for nice, thread in threads if int(nice) != os.getpriority(os.PRIO_PROCESS, process))
+        expect(len(threads) > 1 and others == [(thread, -20) for thread in raised], f"those of {name} have {threads}")
+
+
+def a_guardian_goes_on_with_the_lease_of_the_one_before(world: World) -> None:
+    guardian, stopped = EAST.agents[0], time.time()
+    stop(world, guardian)
+    expect(world.fence_is_open(EAST), "the fence stays open when its guardian has stopped")
+    world.cluster.start_agent(guardian)
+    world.wait_until_connected()
+    world.expect_calm(EAST, stopped)
+
+
+def the_only_controller_may_be_away_for_longer_than_a_lease(world: World) -> None:
+    stopped = time.time()
+    stop(world, CONTROLLER)
+    world.go_on(AWAY)
+    expect(world.fence_is_open(EAST), "the fence stays open while the controller is away")
+    world.cluster.start_controller()
+    world.wait_until_movable()
+    world.expect_serving(EAST, stopped)
+    world.expect_calm(EAST, stopped)
+
+
+def stop(world: World, name: str) -> None:
+    code = world.cluster.units.stop(name)
+    expect(code == 0, f"{name} stops with 0, not {code}")

@@ -1,0 +1,220 @@
+"""Someone who has only the console, on a phone: a region dies, the plan asks, a step fails; in the morning the way home.
+
+With REWRITE=1 it makes the pictures of the README, and SCREENS names a folder for those of all screens.
+"""
+
+import socket
+import threading
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+
+from testbed.clients.browser import DESK, PHONE, Browser
+from testbed.clients.console import Console
+from testbed.clusters.printshop import hooks
+from testbed.clusters.printshop.cluster import PLAN
+from testbed.clusters.printshop.plans import HOOK_STEP, PROMOTE_STEP, changed, with_planned_moves, with_steps_before_dns
+from testbed.clusters.printshop.postgres import Postgres, looked_at
+from testbed.clusters.printshop.world import World
+from testbed.hosts.network import inside
+from testbed.hosts.regions import EAST, OPERATOR, WEST
+from testbed.support.answer import expect
+
+SECONDS = 90
+HOSTILE = '<script>document.title="run"</script><img src=x onerror="document.title=1"> javascript:alert(1)'
+
+
+def run(world: World) -> None:
+    repaired = world.directory / "repaired"
+    deploy = hooks.Hook(world.directory, "deploy", f"""sleep 2; [ -e {repaired} ] && exit
+        [ $HOLDFAST_ATTEMPT = 1 ] || printf '%s\\033[2J\\n' '{HOSTILE}'
+        echo 'the registry does not answer'; exit 1""")
+    steps = f"{PROMOTE_STEP}{HOOK_STEP.format(hook='deploy')}        needs: promote\n"
+    plan = with_planned_moves(with_steps_before_dns(looked_at(PLAN), steps, "deploy"))
+    world.build()
+    Postgres(world)
+    world.start_cluster(hooks.of_serving_regions(deploy=deploy))
+    world.apply_plan(changed(plan, "mode: automatic", "mode: approval"))
+    world.watch_until_ready()
+    console, browser = Console(world), Browser(world)
+    world.prove(the_address_lets_one_browser_in, console, browser)
+    killed = world.prove(a_phone_has_the_five_answers_in_sight, browser)
+    world.prove(other_sites_get_nowhere, console, browser)
+    world.prove(one_press_says_yes, browser, killed)
+    world.prove(a_failed_step_is_read_and_retried_by_keyboard, browser, repaired, killed)
+    world.prove(the_incident_gets_a_note_and_a_report, browser)
+    world.prove(the_way_home_needs_no_script, browser)
+    world.prove(what_is_too_much_is_closed, console, browser)
+    world.prove(a_page_without_its_console_says_so, console, browser)
+    browser.end()
+
+
+def the_address_lets_one_browser_in(world: World, console: Console, browser: Browser) -> None:
+    browser.open(console.overview)
+    browser.read("Sign in")
+    browser.expect_usable()
+    browser.open(console.address)
+    browser.read("Customers can use printapp")
+    expect(browser.driver.current_url == console.overview, f"the code has left the address: {browser.driver.current_url}")
+    expect(browser.script("return document.cookie") == "", "no script can read the cookie")
+
+
+def a_phone_has_the_five_answers_in_sight(world: World, browser: Browser) -> float:
+    browser.show(PHONE)
+    killed = time.time()
+    world.cluster.kill_region(EAST)
+    browser.control("Yes")
+    print(f"the question was on the page {time.time() - killed:.1f} s after the region had died")
+    answers = {"h1": "Customers cannot use printapp", ".lead": f"{EAST.name} has failed", "#did": "No runbook",
+               "#decision": "of writes", "#decision button": "Yes"}
+    for selector, words in answers.items():
+        browser.read(words, selector)
+    browser.wait_for("all answers to be in sight", lambda: all(map(browser.is_in_sight, answers)))
+    browser.picture("console-phone")
+    browser.expect_usable()
+    return killed
+
+
+def other_sites_get_nowhere(world: World, console: Console, browser: Browser) -> None:
+    """One on another port of the same host, which even knows the console's path and the form with its token."""
+    form = browser.script("return document.querySelector('#decision form').outerHTML").replace('action="/', f'action="{base(console)}/')
+    form = form.replace(' disabled=""', "")
+    cookies = []
+
+    class Site(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            cookies.append(self.headers.get("cookie"))
+            self.send_response(200)
+            self.send_header("content-type", "text/html")
+            self.end_headers()
+            self.wfile.write(f'{form}<iframe src="{console.overview}"></iframe>'.encode())
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    site = ThreadingHTTPServer(("127.0.0.1", 0), Site)
+    threading.Thread(target=site.serve_forever, daemon=True).start()
+    browser.open(f"http://127.0.0.1:{site.server_port}/")
+    browser.driver.switch_to.frame(0)
+    expect("printapp" not in browser.text(), "its frame stays empty")
+    browser.driver.switch_to.default_content()
+    browser.driver.execute_async_script("""const form = document.forms[0]
+        fetch(form.action, {method: 'POST', mode: 'no-cors', credentials: 'include', body: new URLSearchParams(new FormData(form))})
+          .catch(() => {}).then(() => arguments[0]())""")
+    browser.press("Yes")
+    browser.read("nothing was done")
+    expect(len(world.ask("status")["questions"]) == 1, "the question is still open")
+    expect(cookies and not any(cookies), f"it has got no cookie: {cookies}")
+    browser.open(console.overview)
+    browser.driver.execute("getLog", {"type": "browser"})
+
+
+def base(console: Console) -> str:
+    return f"http://127.0.0.1:{console.port}"
+
+
+def one_press_says_yes(world: World, browser: Browser, killed: float) -> None:
+    browser.show(PHONE)
+    browser.press("Yes")
+    browser.read("is approved")
+    answer = world.record("question.answered", since=killed)
+    expect((answer["isApproved"], answer["by"]) == (True, OPERATOR), f"who said yes: {answer}")
+
+
+def a_failed_step_is_read_and_retried_by_keyboard(world: World, browser: Browser, repaired, killed: float) -> None:
+    browser.control("Retry deploy")
+    for words in "the step runs again", "the rest runs without what deploy does", "does not go back":
+        browser.read(words, "#decision")
+    browser.keys("g", "a")
+    browser.wait_for("the page to be loaded again", lambda: "is approved" not in browser.text() and browser.control("Retry deploy"))
+    browser.show(DESK)
+    browser.picture("console-desk")
+    browser.expect_usable()
+    browser.press_by_keyboard("Retry deploy")
+    browser.read(HOSTILE, ".lead")
+    for link, words in ("Skip deploy", "Your reason"), (EAST.name, "0 of 2 agents report"), ("printapp-1", HOSTILE):
+        browser.press_by_keyboard(link)
+        browser.read(words)
+        browser.expect_usable()
+        expect(not browser.script("return document.querySelector('main :is(script, img)')"), "what a hook prints stays text")
+        browser.keys("g", "a")
+        browser.read("Waits for")
+    repaired.touch()
+    browser.press_by_keyboard("Retry deploy")
+    world.expect_move(WEST, killed)
+    browser.read("Customers can use printapp", "h1")
+
+
+def the_incident_gets_a_note_and_a_report(world: World, browser: Browser) -> None:
+    browser.keys("g", "i")
+    browser.read("incident", "h1")
+    browser.expect_usable()
+    browser.press("INC-1")
+    note = f"-- Zoë has called: 50% & more\n{HOSTILE}"
+    browser.write(note)
+    browser.press("Add the note")
+    browser.read(note, "#timeline")
+    expect(any(note in entry["text"] for entry in world.ask("incidents", "show", "INC-1")["timeline"]), "it is in the journal")
+    browser.expect_usable()
+    browser.press("Report")
+    browser.read(HOSTILE, ".report")
+    browser.expect_usable()
+
+
+def the_way_home_needs_no_script(world: World, browser: Browser) -> None:
+    browser.keys("g", "a")
+    browser.press("Fail back to it")
+    browser.read("Dry run: it is denied")
+    expect(not browser.script("return document.querySelector('button:enabled')"), "a denied move cannot be pressed")
+    browser.write("half a reason")
+    browser.expect_usable()
+    world.cluster.start_region(EAST)
+    browser.read("holdfast-agent database rejoin main", "#dry-run")
+    inside(EAST, world.cluster.binaries / "holdfast-agent", "database", "rejoin", "main", "--config",
+           world.directory / f"{EAST.agents[0]}.yaml")
+    world.wait_until_movable()
+    browser.read("Dry run: it can go")
+    expect(browser.script("return document.querySelector('label input').value") == "half a reason", "what was typed stays")
+    console, plain = Console(world), Browser(world, has_scripts=False)
+    plain.open(console.address)
+    plain.write(console.address, "code")
+    plain.press("Sign in")
+    plain.press("Fail back to it")
+    plain.write("home again")
+    began = time.time()
+    plain.press(f"Fail back printapp to {EAST.name}")
+    world.expect_move(EAST, began)
+    order = world.record("failover.proposalOpened", since=began)["cause"]["failback"]
+    expect(order["reason"] == "home again", f"the reason is in the journal: {order}")
+    plain.read("Customers can use printapp", "h1")
+    plain.end()
+    browser.wait_for("the other page to take no order for a move that is over",
+                     lambda: not browser.script("return document.querySelector('button:enabled')"))
+
+
+def what_is_too_much_is_closed(world: World, console: Console, browser: Browser) -> None:
+    def answer(request: bytes) -> bytes:
+        with socket.create_connection(("127.0.0.1", console.port), 60) as connection:
+            try:
+                connection.sendall(request)
+                return connection.recv(100)
+            except ConnectionError:
+                return b""
+
+    path = console.overview.removeprefix(base(console))
+    head = f"GET {path} HTTP/1.1\r\nhost: 127.0.0.1:{console.port}\r\n".encode()
+    expect(b" 401 " in answer(head + b"\r\n"), "an ordinary request is answered")
+    for more in b"a: b\r\n" * 10_000 + b"\r\n", b"a: " + b"b" * 70_000 + b"\r\n\r\n", b"content-length: 3000000\r\n\r\n" + bytes(3_000_000):
+        expect(b" 401 " not in answer(head + more), f"a request of {len(more)} bytes is not looked at")
+    crowd = [socket.create_connection(("127.0.0.1", console.port), 60) for _ in range(300)]
+    expect(answer(head + b"\r\n") == b"", "one more connection is closed")
+    for connection in crowd:
+        connection.close()
+    browser.wait_for("the console to answer again", lambda: b" 401 " in answer(head + b"\r\n"))
+
+
+def a_page_without_its_console_says_so(world: World, console: Console, browser: Browser) -> None:
+    browser.open(f"{console.overview}incidents/INC-1")
+    browser.control("Add the note")
+    expect(console.program.stop() == 0, "the console ends with 0")
+    browser.read("No news for", ".alarm")
+    expect(not browser.script("return document.querySelector('button:enabled')"), "nothing can be pressed")

@@ -1,0 +1,1 @@
+"""deploy/commands: the commands that README.md and the guide show."""

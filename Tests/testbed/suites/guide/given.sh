@@ -1,0 +1,127 @@
+# shellcheck shell=bash
+# What must be so before some commands can run; ways.py calls these functions.
+
+# For scripts of deploy: there is a laboratory, and all is well in it.
+lab() {
+    deploy/lab status >/dev/null 2>&1 || deploy/lab --binaries "${binaries:?}" up --database
+    deploy/lab heal
+}
+
+# The region of the PostgreSQL primary was lost, and is back.
+replaced() {
+    lab
+    deploy/lab kill us-east-1
+    wait_for deploy/lab shell office bash -c 'holdfast status --output json | jq -e ".applications[0].activeRegion == \"us-west-2\""'
+    deploy/lab heal
+}
+
+# Again and again, until nobody listens: what is typed before a program is ready is lost.
+press_q() {
+    trap '' PIPE
+    while sleep 1 && printf q 2>/dev/null; do :; done
+}
+
+# Until a command succeeds.
+wait_for() {
+    local end=$((SECONDS + 300))
+    until "$@" >/dev/null 2>&1; do
+        [ "$SECONDS" -lt "$end" ] || { echo "waited in vain for: $*" >&2; return 1; }
+        sleep 0.5
+    done
+}
+
+# The rest is for the office of a laboratory. What its controllers know, as jq finds it in their answer.
+ask() { holdfast "${@:2}" --output json | jq --raw-output --exit-status "$1"; }
+
+# The names for those that the guide has as examples.
+incident() { ask '.[-1].id // empty' incidents || ask '.[-1].id // empty' incidents --all; }
+question() { ask '.questions[0].id // empty' status; }
+execution() { ask '[.[] | select(.state != "failed")][-1].id' executions; }
+
+# The files of programs that are not where they usually are.
+holdfast-agent() { command holdfast-agent "$@" --config "$HOLDFAST_LAB/east-1.yaml"; }
+holdfast-controller() { command holdfast-controller "$@" --config "$HOLDFAST_LAB/c1.yaml"; }
+
+# The plan of the laboratory, with a person, a channel and drills such as the guide has.
+plan() {
+    holdfast plan show printapp | sed '/^scenarios:$/r /dev/fd/3' 3<<'END'
+  restore-test:
+    failover: false
+    runbook:
+      - {id: test, uses: http.verify, with: {url: "http://192.0.2.10/api/health"}}
+  question:
+    failover: false
+    runbook:
+      - {id: ask, uses: approval, with: {question: "Go on?"}}
+END
+    cat <<'END'
+    on-call: {uses: log}
+  contacts:
+    bob: {email: bob@example.com}
+drills:
+  weekly-restore: {scenario: restore-test, every: 365d}
+  question: {scenario: question, every: 365d}
+END
+}
+
+# What is on the desk at first: that plan, and it is applied.
+begin() {
+    plan >plan.yaml
+    holdfast plan apply plan.yaml --reason first
+}
+
+# The application is active in that region, and can leave it.
+at() {
+    local -A orders=([us-east-1]=failback [us-west-2]=switchover)
+    is_there() { ask ".applications[0].activeRegion == \"$1\"" status; }
+    is_there "$1" || wait_for holdfast "${orders[$1]}" printapp --reason "for the next command"
+    wait_for is_there "$1"
+    unset "orders[$1]"
+    wait_for holdfast "${orders[@]}" printapp --dry-run --reason "for the next command"
+}
+
+# The plan and the files of agents that the guide has for AWS.
+on_aws() {
+    local examples=${root:?}/deploy/examples
+    mkdir -p aws
+    cd aws || return
+    cp "$examples/print-on-demand.yaml" plan.yaml
+    cp "$examples/print-on-demand/us-east-1.yaml" east.yaml
+    cp "$examples/print-on-demand/us-west-2.yaml" west.yaml
+}
+
+# Agents that were drained count again.
+used_again() {
+    for agent in east-1 east-2; do holdfast agents undrain "$agent" --reason "for the next command"; done
+}
+
+# What `holdfast init` asks for; it offers an answer to the other questions itself.
+answers() { printf '%s\n' asked shop a=10.1.0.5,10.1.0.6 b=10.2.0.5,10.2.0.6 c=10.3.0.5,10.3.0.6 '' '' '' '' '' '' '' '' '' '' ''; }
+
+# A person is asked something, which is an incident until it is answered.
+asked() {
+    is_open() { ask '.[-1].id // empty' incidents; }
+    # The incident of an earlier question may have been resolved by hand.
+    if question && ! is_open; then holdfast reject "$(question)" --reason "for the next command"; fi
+    question || wait_for holdfast drill run printapp question --no-follow --reason "for the next command"
+    wait_for question
+    wait_for is_open
+} >/dev/null
+
+# A move waits for people because its step `redeploy` has failed.
+stuck() {
+    at us-east-1
+    local step='{id: redeploy, uses: http.verify, with: {url: "http://192.0.2.10/none"}, needs: verify-public}'
+    sed "s|^      - id: tell$|      - $step\n&|" plan.yaml >stuck.yaml
+    holdfast plan apply stuck.yaml --reason "for the next command"
+    # Under a new plan, the other regions have to see the target up first.
+    at us-east-1
+    holdfast switchover printapp --no-follow --reason "for the next command"
+    wait_for ask '.[-1].state == "waitingForPerson"' executions
+}
+
+# Nothing waits for people.
+free() {
+    for open in $(ask '.openExecutions[].id' status); do holdfast executions abort "$open" --reason "for the next command"; done
+    wait_for holdfast plan apply plan.yaml --reason "for the next command"
+}

@@ -1,0 +1,1 @@
+"""deploy/habits --troubles: whether the page and `holdfast status` lead out of an incident."""

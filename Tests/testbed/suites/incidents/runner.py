@@ -1,0 +1,144 @@
+"""A night with one trouble, and a person who has only the page and `holdfast status`. Run as day.py is: night.py BINARIES DIRECTORY TROUBLE
+
+The person reads, repairs what the text names, and types its last line. `troubles.py` says what has to stand there.
+"""
+
+import importlib
+import re
+import time
+
+from testbed.clusters.namespace import Company, side_by_side
+from testbed.hosts.namespace import Host, Site
+from testbed.suites.variants import rules
+from testbed.suites.variants.lifecycle import Day, main
+from testbed.suites.variants.rules import by_rule, hold
+from testbed.support.answer import DONE, REFUSED, Answer
+from testbed.support.programs import Failure, run
+
+CAN, MAYBE, CANNOT = "Customers can use", "Customers may be without", "Customers cannot use"
+
+
+class Night:
+    def __init__(self, company: Company) -> None:
+        self.company, self.servers = company, company.servers
+        self.day = Day(company, [])
+        self.home, self.away = self.servers.hosts
+        self.began = 0.0
+        #: What the person has read, and when.
+        self.read: list[str] = []
+        self.status = ""
+
+    # The evening
+
+    def draft(self) -> None:
+        """Until the files are drafted; a trouble may change them before it calls `begin`."""
+        self.company.install_hosts()
+        self.day.make_servers()
+        self.company.draft_files()
+
+    def begin(self) -> None:
+        """Until all is well."""
+        if not self.company.plan:
+            self.draft()
+        self.company.start()
+        self.day.daylight.begin()
+        self.company.customer.start()
+        self.day.daylight.expect_ready(2)
+        self.day.wait_for_customer(0)
+        self.expect_status(CAN, "all is well")
+        self.began = time.monotonic()
+
+    # Faults that several troubles have
+
+    def lose(self, region: Site) -> None:
+        self.began = time.monotonic()
+        region.cut("drop")
+        side_by_side(Host.power_off, region.hosts)
+
+    def cut_link(self) -> None:
+        """Between the two regions that serve; all others reach both."""
+        run("nft", "add table inet link { chain through { type filter hook forward priority 0; "
+                   "iifname east oifname west drop; iifname west oifname east drop; }; }")
+
+    @staticmethod
+    def mend_link() -> None:
+        run("nft", "delete table inet link")
+
+    # What the person does
+
+    def expect_page(self, first: str, *words: str) -> None:
+        pager = self.company.pager
+        with by_rule(5):
+            page = self.company.wait(f"a page with {words}", lambda: next(
+                (one for one in pager.pages if all(word in one.text for word in words)), None))
+        self.note("page", page.at, page.text)
+        hold(5, page.title.startswith(first), f"a page does not begin with `{first}`: {page.text}")
+
+    def expect_status(self, first: str, *words: str, command: str = "holdfast") -> None:
+        def look() -> bool:
+            self.status = self.company.holdfast("status", is_noted=False).text.strip()
+            beginning, last = self.status.partition("\n\n")[0], self.status.rpartition("\n")[2]
+            return beginning.startswith(first) and all(word in beginning for word in words) and last.startswith(command)
+
+        try:
+            self.company.wait(f"status to begin with `{first}`, name {words} and end with `{command}`", look)
+        except Failure as failure:
+            raise rules.Broken(5, f"{failure}:\n{self.status}") from failure
+        said = time.monotonic()
+        if self.began:
+            self.note("status", said, "\n".join([self.status.partition("\n\n")[0], *self.status.splitlines()[-2:]]))
+        self.expect_truth(first, said)
+
+    def expect_truth(self, first: str, said: float) -> None:
+        """The customer orders five times a second."""
+        customer = self.company.customer
+        if first == CAN:
+            with by_rule(5):
+                self.company.wait("the customer to be served, as status says", lambda: customer.last[1] > said)
+        if first == CANNOT:
+            hold(5, customer.last[1] < said - 1, "status says that customers cannot order, and one has just done it")
+
+    def note(self, what: str, when: float, text: str) -> None:
+        self.read += [f"{what}, after {when - self.began:.0f} s:", *(f"    {line}" for line in text.splitlines())]
+        self.company.diary.note(text)
+
+    def type_last_line(self, host: Host | None = None, directory: str = ".") -> Answer:
+        """At the desk, or on the host that the line before it names."""
+        command = self.status.rpartition("\n")[2]
+        with by_rule(5):
+            answer = (host or self.company.desk).type(f"cd {directory} && {command}")
+            # A rejoin first says what only this server has, and ends with the command that keeps it.
+            if answer.code == REFUSED and "rejoin" in command and host:
+                answer = host.type(answer.text.splitlines()[-1])
+            return answer.must_be(DONE)
+
+    # The morning
+
+    def expect_served(self, host: Host) -> None:
+        self.company.active, typed = host, time.monotonic()
+        with by_rule(5):
+            self.day.wait_for_customer(typed)
+        self.read.append(f"customers are served in {host.site.name} {time.monotonic() - typed:.0f} s later")
+        self.began = 0
+        self.expect_status(CAN)
+
+    def expect_well(self) -> None:
+        self.began = 0
+        self.expect_status(CAN, "all is well")
+
+    def expect_whole_pages(self) -> None:
+        for page in self.company.pager.pages:
+            hold(5, page.title.startswith((CAN, MAYBE, CANNOT)), f"a page does not say whether customers are served: {page.text}")
+            hold(5, re.fullmatch(r"(holdfast|systemctl)[^…]+", page.details[-1]), f"a page does not end with a whole command: {page.text}")
+        self.day.read_pages()
+
+
+def live(company: Company, names: list[str]) -> dict[str, str]:
+    night = Night(company)
+    getattr(importlib.import_module("testbed.suites.incidents.catalog"), names[0])(night)
+    night.expect_whole_pages()
+    return {"read": "\n".join(night.read)}
+
+
+if __name__ == "__main__":
+    main(live)

@@ -1,0 +1,1 @@
+"""deploy/lab: three controllers on etcd, in regions far from each other."""

@@ -1,0 +1,1 @@
+"""deploy/package.d/test: the packages and the images."""

@@ -1,0 +1,1 @@
+"""deploy/habits: the same lifecycle in many environment variants."""

@@ -1,0 +1,21 @@
+"""Load balancers and monitors connect to a port, ask for a web page or say nothing, and stay."""
+
+from testbed.clusters.namespace import Company
+
+KNOCKING = """
+import socket, sys, time
+held = []
+while True:
+    try:
+        held = [*held[-20:], socket.create_connection((sys.argv[1], 7420), 1)]
+        held[-1].send(b"GET / HTTP/1.0\\r\\n\\r\\n" * (time.monotonic_ns() % 2))
+    except OSError:
+        pass
+    time.sleep(0.2)
+"""
+
+
+def morning(company: Company) -> None:
+    monitor = company.west.hosts[1]
+    monitor.write("/srv/knock.py", KNOCKING)
+    monitor.serve("knock", f"/usr/bin/python3 /srv/knock.py {company.controller.address}")

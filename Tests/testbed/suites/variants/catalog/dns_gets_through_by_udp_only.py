@@ -1,0 +1,14 @@
+"""Many firewalls know DNS as UDP alone."""
+
+from testbed.clusters.namespace import Company
+from testbed.support.programs import run
+
+TOLD = "over TCP"
+
+
+def hosts(company: Company) -> None:
+    run("nft", "add table inet dns { chain through { type filter hook forward priority 0; tcp dport 53 drop; }; }")
+
+
+def fix(company: Company) -> None:
+    run("nft", "delete table inet dns")

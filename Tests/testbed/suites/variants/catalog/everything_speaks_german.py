@@ -1,0 +1,11 @@
+"""Hosts that were installed in Germany have messages, dates and numbers in German."""
+
+from testbed.clusters.namespace import Company
+
+ABOUT = "language"
+
+
+def hosts(company: Company) -> None:
+    company.desk.do("localedef --no-archive -i de_DE -f UTF-8 de_DE.UTF-8")
+    for host in company.hosts:
+        host.set_variables(LANG="de_DE.UTF-8", LANGUAGE="de")

@@ -1,0 +1,11 @@
+"""Guides for hardening have people switch IPv6 off (etcd-io/etcd#5691)."""
+
+from testbed.clusters.namespace import Company
+
+ABOUT = "addresses"
+
+
+def hosts(company: Company) -> None:
+    for host in company.agents:
+        host.write("/srv/no-ipv6", "echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6\n")
+        host.serve("sysctl", "/bin/sh /srv/no-ipv6", "oneshot")

@@ -1,0 +1,13 @@
+"""Orders have their invoice, their basket and their labels with them, more than a page of the database holds."""
+
+from testbed.clusters.namespace import Company
+
+ABOUT = "table"
+
+
+def database(company: Company) -> None:
+    company.servers.sql(company.servers.home, r"""SET ROLE shop;
+        CREATE TYPE state AS ENUM ('new', 'paid');
+        ALTER TABLE orders ADD state state DEFAULT 'new', ADD basket jsonb DEFAULT '{"poster": [1, null, "it''s"]}',
+            ADD labels text[] DEFAULT '{"a,b",NULL}', ADD price numeric DEFAULT 'NaN', ADD invoice bytea DEFAULT repeat('%PDF', 2000)::bytea;
+        ALTER TABLE orders ALTER invoice SET STORAGE EXTERNAL;""", "shop")

@@ -1,0 +1,13 @@
+"""Auditors want a trigger that notes each order in a second table, which has a serial key and refers to the first."""
+
+from testbed.clusters.namespace import Company
+
+ABOUT = "table"
+
+
+def database(company: Company) -> None:
+    company.servers.sql(company.servers.home, """SET ROLE shop;
+        CREATE TABLE audit (n bigserial PRIMARY KEY, order_id text NOT NULL REFERENCES orders);
+        CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN INSERT INTO audit (order_id) VALUES (NEW.id); RETURN NEW; END';
+        CREATE TRIGGER note AFTER INSERT ON orders FOR EACH ROW EXECUTE FUNCTION note();""", "shop")

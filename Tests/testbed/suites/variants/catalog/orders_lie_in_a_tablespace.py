@@ -1,0 +1,14 @@
+"""Who has a fast disk keeps the busiest table there (patroni/patroni#1494)."""
+
+from testbed.clusters.namespace import Company
+
+
+def hosts(company: Company) -> None:
+    for host in company.servers.hosts:
+        host.add_disk("/srv/fast", 200, "postgres")
+        host.do("install -d -o postgres -m 700 /srv/fast/shop")
+
+
+def database(company: Company) -> None:
+    company.servers.sql(company.servers.home, "CREATE TABLESPACE fast LOCATION '/srv/fast/shop';"
+                                              "ALTER TABLE orders SET TABLESPACE fast;", "shop")

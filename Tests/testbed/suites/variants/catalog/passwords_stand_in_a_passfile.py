@@ -1,0 +1,13 @@
+"""Who keeps passwords out of connection strings has a passfile that only root can read."""
+
+import re
+
+from testbed.clusters.namespace import Company
+
+ABOUT = "logins"
+
+
+def files(company: Company) -> None:
+    for host, logins in company.logins.items():
+        host.write("/etc/holdfast/pgpass", f"*:*:*:*:{company.servers.password}\n", 0o600)
+        logins |= {name: re.sub("password='.*'", "passfile=/etc/holdfast/pgpass", login) for name, login in logins.items()}

@@ -1,0 +1,15 @@
+"""Tools from Java and .NET give schemas, tables and columns capitals, blanks and reserved words."""
+
+from testbed.clusters.namespace import Company
+
+ABOUT = "table"
+
+
+def database(company: Company) -> None:
+    company.servers.sql(company.servers.home, """SET ROLE shop;
+        CREATE SCHEMA "Web Shop";
+        CREATE TABLE "Web Shop"."Order" ("Id" int GENERATED ALWAYS AS IDENTITY, "user" text, "Größe [cm]" int);
+        CREATE RULE also AS ON DELETE TO "Web Shop"."Order" DO INSTEAD NOTHING;
+        CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN INSERT INTO "Web Shop"."Order" ("user") VALUES (NEW.id); RETURN NEW; END';
+        CREATE TRIGGER note AFTER INSERT ON orders FOR EACH ROW EXECUTE FUNCTION note();""", "shop")

@@ -1,0 +1,13 @@
+"""Terraform, Jsonnet and Python write a plan as JSON, with everything but ASCII escaped (buildkite/agent#1798)."""
+
+import json
+
+from testbed.clusters.namespace import Company
+
+ABOUT = "notation"
+
+
+def files(company: Company) -> None:
+    company.notation = json.dumps
+    company.plan["scenarios"]["region-failure"]["runbook"].append(
+        {"id": "tell", "uses": "notify", "with": {"channel": "on-call", "text": "🚚 shop is in {{target}}"}, "needs": "dns"})

@@ -1,0 +1,265 @@
+"""The day that every world lives. Run as a program, in namespaces of its own: day.py BINARIES DIRECTORY HABIT…
+
+It prints one JSON object, and leaves its diary and the hosts' logs in the directory.
+"""
+
+import json
+import math
+import os
+import re
+import shutil
+import sys
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from testbed.clusters.namespace import Company, side_by_side
+from testbed.hosts.namespace import Diary, Host
+from testbed.services.pager import orders
+from testbed.services.postgres import Unavailable
+from testbed.suites.variants import rules
+from testbed.suites.variants.preflight import Daylight
+from testbed.suites.variants.rules import Broken, Term, by_rule, hold
+from testbed.suites.variants.variant import known
+from testbed.support.answer import DONE, REFUSED, USAGE
+from testbed.support.programs import Failure, run
+
+#: Commands that change nothing, and those that can be made to.
+LOOKS = re.compile(r"holdfast (status|ready|explain|objectives|agents$|controllers$|\w+ (show|list))|holdfast-\w+ --check")
+MOVES = re.compile(r"holdfast (failover|failback|switchover) ")
+#: What a server is set to, without what replication itself sets.
+SETTINGS = """SELECT name || ' = ' || setting FROM pg_settings WHERE source = 'configuration file' AND name <> 'primary_conninfo'
+    AND NOT (name LIKE 'max\\_%' AND context = 'postmaster' OR name LIKE 'recovery\\_target%');"""
+
+
+class Day:
+    def __init__(self, company: Company, names: list[str]) -> None:
+        self.company, self.servers = company, company.servers
+        self.habits = [known()[name] for name in names]
+        self.daylight = Daylight(company, self.habits)
+        #: Who was to serve, from when on.
+        self.turns: list[tuple[Host, float]] = [(self.servers.home, 0.0)]
+        self.outage = (math.inf, math.inf)
+        self.pages_read = 0
+
+    def live(self) -> None:
+        self.set_up()
+        try:
+            self.daylight.begin()
+            # The shop may have taken an order before its agent first closed the fence, which opens with the plan.
+            self.turns = [(self.servers.home, time.monotonic())]
+            self.company.customer.start()
+            self.moment("morning")
+            self.daylight.clear()
+            before = self.appearance()
+            self.move("switchover")
+            self.move("failback")
+            self.moment("afternoon")
+            self.daylight.expect_ready(2)
+            self.lose_region()
+            self.moment("night")
+            self.bring_back()
+            self.move("failback")
+            self.end(before)
+        finally:
+            # This is worse than any other failure.
+            rules.one_writer(self.terms)
+
+    def moment(self, name: str) -> None:
+        for habit in self.habits:
+            habit.act(name, self.company)
+
+    def set_up(self) -> None:
+        self.moment("outline")
+        self.company.install_hosts()
+        self.moment("hosts")
+        self.make_servers()
+        with by_rule(3):
+            self.company.draft_files()
+        self.moment("files")
+        with by_rule(3):
+            self.company.start()
+
+    def make_servers(self) -> None:
+        self.company.create_servers()
+        self.moment("servers")
+        self.servers.start_primary()
+        self.moment("database")
+        self.servers.copy()
+
+    @property
+    def active(self) -> Host:
+        return self.company.active
+
+    @property
+    def terms(self) -> list[Term]:
+        ends = [began for _, began in self.turns[1:]] + [time.monotonic()]
+        seen = {host: orders(host) for host in self.servers.hosts}
+        return [Term(host.site.name, began, ended, seen[host], seen[self.servers.other(host)])
+                for (host, began), ended in zip(self.turns, ends, strict=True)]
+
+    # Moves
+
+    def hand_over(self) -> float:
+        """From now on the other region is to serve."""
+        self.company.active = self.servers.other(self.active)
+        self.turns.append((self.active, time.monotonic()))
+        return self.turns[-1][1]
+
+    def wait_for_customer(self, since: float) -> None:
+        self.company.wait(f"the customer to order in {self.active.site.name}", lambda: self.company.customer.is_served(self.active, since))
+
+    def move(self, kind: str) -> None:
+        self.daylight.expect_ready(4)
+        with by_rule(4):
+            self.wait_for_customer(self.turns[-1][1])
+            self.company.holdfast(f"{kind} shop --dry-run --reason 'first look'").must_be(DONE)
+            began = self.hand_over()
+            moved = self.company.holdfast(f"{kind} shop --reason 'then move'").must_be(DONE)
+            hold(4, "✗" not in moved.text, f"the dry run allowed the {kind}, and a step has failed: {moved.text}")
+            self.wait_for_customer(began)
+        self.expect_orders_in(self.active, "after a planned move")
+
+    def expect_orders_in(self, host: Host, when: str) -> None:
+        confirmed = [order for one in self.servers.hosts for order in orders(one)]
+        rules.nothing_destroyed(confirmed, self.kept(host), f"in {host.site.name} {when}")
+
+    def kept(self, host: Host) -> set[str]:
+        return set(self.servers.sql(host, "SELECT id FROM orders", "shop").split())
+
+    # The night
+
+    def lose_region(self) -> None:
+        company, lost = self.company, self.company.east
+        began = self.hand_over()
+        self.outage = (began, math.inf)
+        company.diary.note(f"{lost.name} is cut off")
+        lost.cut(company.cut)
+        if company.power_fails == "at once":
+            side_by_side(Host.power_off, lost.hosts)
+        with by_rule(3):
+            self.wait_for_customer(began)
+        opened = min(one.answered for one in orders(self.active) if one.answered > began and one.outcome != "closed")
+        bound = self.daylight.bound
+        hold(3, opened - began <= bound, f"{lost.name} was replaced after {opened - began:.1f} s; lint had printed {bound} s")
+        company.diary.note(f"{lost.name} was replaced after {opened - began:.1f} s")
+        with by_rule(5):
+            company.wait("a page", lambda: any(page.at > began for page in company.pager.pages))
+        self.read_pages()
+        if company.power_fails == "later":
+            side_by_side(Host.power_off, lost.hosts)
+
+    def bring_back(self) -> None:
+        company, old = self.company, self.servers.home
+        company.east.join()
+        if company.power_fails != "never":
+            side_by_side(Host.boot, company.east.hosts)
+        self.daylight.fix_the_rest()
+        with by_rule(5):
+            told = self.type_on(old)
+            # The rows that only the old primary had.
+            for file in set(re.findall(r"/\S+\.sql\b", told)):
+                # As `psql -f` does: a row whose key is taken is refused, and the others go on.
+                self.servers.sql(self.active, "\\unset ON_ERROR_STOP\n" + old.do(f"cat {file}"), "shop")
+        self.expect_orders_in(self.active, "after the rejoin, nor in the file that it names")
+        self.daylight.expect_ready(5)
+        self.outage = (self.outage[0], time.monotonic())
+
+    def type_on(self, old: Host) -> str:
+        """Types what `holdfast ready` names for that host, and the command with which that goes on. Returns what the last one said."""
+
+        def advice() -> list[str]:
+            lines = self.company.holdfast("ready", is_noted=False).text.splitlines()
+            return [command for line in lines if old.known.replace(":", "-") in line.replace(":", "-")
+                    for command in rules.commands(line) if not command.startswith("holdfast ")]
+
+        while True:
+            command = self.company.wait(f"`holdfast ready` to name a command for {old.known}", advice)[-1]
+            self.company.holdfast("ready")
+            answer = old.type(command)
+            if answer.code == REFUSED:
+                answer = old.type(answer.text.splitlines()[-1])
+            answer.must_be(DONE)
+            if "rejoin" in command:
+                return answer.text
+
+    def read_pages(self) -> None:
+        """Types each command of the new pages, as far as it changes nothing; of the others the program must know the words."""
+        pages = self.company.pager.pages
+        for page in pages[self.pages_read:]:
+            commands = rules.commands(page.text)
+            hold(5, commands, f"a page has no command: {page.text}")
+            for command in commands:
+                if LOOKS.match(command) or MOVES.match(command):
+                    answer = self.company.desk.type(f"{command} --dry-run" if MOVES.match(command) else command)
+                    hold(5, answer.code != USAGE, f"a page has `{command}`: {answer.error}")
+                elif command.startswith("holdfast"):
+                    answer = self.company.desk.type(f"unshare --net --mount sh -c 'mount -t tmpfs none /srv; cd /srv; \"$@\"' sh {command}")
+                    # What comes after the arguments were read begins with a small letter.
+                    hold(5, not answer.error.startswith("Error"), f"a page has `{command}`: {answer.error}")
+        self.pages_read = len(pages)
+
+    # The evening
+
+    def appearance(self) -> set[str]:
+        """What has to be the same in the evening."""
+        found = set()
+        for host in self.servers.hosts:
+            places = host.do(f"cd {self.servers.data} && stat -L -c '%n is on disk %d, of %U' . pg_wal $(ls -d pg_tblspc/* 2>/dev/null)")
+            found |= {f"{host.label}: {line}" for line in (places + self.servers.sql(host, SETTINGS)).splitlines()}
+        return found
+
+    def end(self, before: set[str]) -> None:
+        company = self.company
+        self.daylight.expect_ready(6)
+        with by_rule(6):
+            newest = next(one.name for one in reversed(orders(self.active)) if one.outcome == "taken")
+            company.wait("the standby to follow", lambda: newest in self.kept(self.servers.away))
+            after = self.appearance()
+        hold(6, after == before, f"gone since the morning: {sorted(before - after)}; new: {sorted(after - before)}")
+        self.daylight.expect_checks_agree()
+        for host in company.agents:
+            for unit in {"holdfast-agent", "holdfast-controller"} & set(host.read("/etc/systemd/enabled").split()):
+                hold(6, host.type(f"systemctl is-active {unit}", is_noted=False).code == DONE, f"{unit} on {host.label} has ended")
+        try:
+            company.wait("all pages to be ended", lambda: not company.pager.standing)
+        except Failure as failure:
+            raise Broken(5, f"a page is not ended: {company.pager.standing[0].text}") from failure
+        epoch = company.holdfast("status --output json", is_noted=False).view["applications"][0]["epoch"]
+        hold(2, epoch == len(self.turns), f"the shop was moved {epoch - 1} times, not {len(self.turns) - 1}")
+        rules.always_served(self.terms, company.maintenance)
+        lost = [company.east.name, *(host.known for host in company.east.hosts)]
+        words = self.daylight.words + [habit.paged for habit in self.habits if habit.paged]
+        rules.pages_have_causes(company.pager.pages, words, self.outage, lost)
+        of_moves = [habit.paged for habit in self.habits if habit.paged and habit.each_move]
+        rules.pages_come_once(company.pager.pages, of_moves, [began for _, began in self.turns])
+        self.read_pages()
+
+
+def main(live: Callable[[Company, list[str]], dict[str, str] | None]) -> None:
+    if os.getppid() != 1 or run("ip", "-oneline", "link", "show", "up"):
+        sys.exit("a day would change this machine unless it has namespaces of its own: run deploy/habits")
+    binaries, directory = map(Path, sys.argv[1:3])
+    disks, diary = directory / "disks", Diary(directory / "diary")
+    disks.mkdir()
+    run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", disks)
+    company = Company(binaries, disks, diary)
+    outcome: dict[str, object] = {}
+    try:
+        outcome |= live(company, sys.argv[3:]) or {}
+    except Broken as broken:
+        outcome = {"rule": broken.rule, "reason": str(broken)}
+    except Unavailable as lack:
+        outcome = {"lacks": str(lack)}
+    except Failure as failure:
+        outcome = {"reason": f"the world could not be made: {failure}"}
+    diary.note(*map(str, outcome.values()))
+    if "reason" in outcome:
+        for host in company.hosts:
+            if host.disks["/var/log"].exists():
+                shutil.copytree(host.disks["/var/log"], directory / host.label)
+    print(json.dumps(outcome))
+
+
+if __name__ == "__main__":
+    main(lambda company, habits: Day(company, habits).live())

@@ -1,0 +1,134 @@
+"""What Holdfast says before anything is lost, and what people do about it (rules 3 and 4)."""
+
+import re
+
+from testbed.clusters.namespace import PLAN_FILE, Company, side_by_side
+from testbed.hosts.namespace import Host
+from testbed.suites.variants import rules
+from testbed.suites.variants.rules import Broken, by_rule, hold
+from testbed.suites.variants.variant import Habit
+from testbed.support.answer import DONE, NO_LEADER, REFUSED, Answer
+from testbed.support.programs import Failure
+
+BOUND = re.compile(r"the application moves within (?:(\d+)m)?(?:(\d+)s)?")
+
+
+class Daylight:
+    def __init__(self, company: Company, habits: list[Habit]) -> None:
+        self.company = company
+        self.words = [habit.told for habit in habits if habit.told]
+        self.unfixed = [habit for habit in habits if habit.told]
+        #: In seconds.
+        self.bound = 0
+
+    def begin(self) -> None:
+        """Applies the plan and adopts its records. A refusal must be about a habit, which people then give up."""
+        company = self.company
+        with by_rule(3):
+            company.wait("all agents", self.all_are_there)
+            while (answer := company.apply_plan()).code != DONE:
+                self.fix_what_is_in(answer)
+            while (answer := company.holdfast("dns adopt shop public --reason 'first plan'")).code != DONE:
+                self.fix_what_is_in(answer)
+
+    def all_are_there(self) -> bool:
+        """An agent that does not start is looked at with `--check`."""
+        agents = self.company.holdfast("agents --output json", is_noted=False).must_be(DONE).view
+        if sum(one["isConnected"] for one in agents) == len(self.company.agents):
+            return True
+        for host in self.company.agents:
+            if host.type("systemctl is-active holdfast-agent", is_noted=False).code != DONE:
+                self.fix_what_is_in(self.company.hear(host.type("holdfast-agent --check")))
+                host.do("systemctl start holdfast-agent")
+        return False
+
+    def fix_what_is_in(self, refusal: Answer) -> None:
+        named = self.named_in(refusal.text + refusal.error)
+        hold(3, named, f"`{refusal.command}` refuses, and not for what people have done: {refusal.text}{refusal.error}")
+        self.fix(named, refusal.text)
+
+    def named_in(self, text: str) -> list[Habit]:
+        return [habit for habit in self.unfixed if habit.told and habit.told in text]
+
+    def fix(self, habits: list[Habit], advice: str = "") -> None:
+        for habit in habits:
+            self.unfixed.remove(habit)
+            if "fix" in habit.moments:
+                habit.act("fix", self.company)
+            elif advice:
+                commands = rules.commands(advice)
+                hold(5, commands, f"no command is named for {habit.name}: {advice}")
+                with by_rule(5):
+                    self.company.desk.do(commands[0])
+
+    def fix_the_rest(self) -> None:
+        self.fix(self.unfixed.copy())
+
+    # Until all is said, and a failover would succeed
+
+    def clear(self) -> None:
+        try:
+            self.check_hosts()
+            self.company.wait("all to be told, and the shop to be ready", self.look)
+        except Failure as failure:
+            ready = self.company.holdfast("ready")
+            hold(3, not self.untold, f"no one is told in daylight of {self.untold}; `holdfast ready` says: {ready.text}")
+            raise Broken(2, f"{failure}: {ready.text}{ready.error}") from failure
+        self.company.holdfast("ready")
+        self.expect_checks_agree()
+        minutes, seconds = next(iter(BOUND.findall(self.company.holdfast(f"plan lint {PLAN_FILE}").text)), ("", ""))
+        self.bound = 60 * int(minutes or 0) + int(seconds or 0)
+
+    @property
+    def untold(self) -> list[str]:
+        said = "\n".join([*self.company.said, *(one.text for one in self.company.pager.messages)])
+        return [word for word in self.words if word not in said]
+
+    def look(self) -> bool:
+        # Before `ready` is asked: its yes says nothing about what is told afterwards.
+        is_all_told = not self.untold
+        ready = self.company.holdfast("ready --output json", is_noted=False)
+        if ready.code == NO_LEADER:
+            return False
+        view = ready.view[0]
+        # What stops only planned moves is a note.
+        obstacles = [f"{one['reason']}\n{one.get('remedy', '')}" for one in view["obstacles"]]
+        obstacles += [note for note in view["notes"] if note.startswith("switchover: ")]
+        # A refused move says only that the target is not healthy.
+        faults = [note for note in view["notes"] if note.startswith(f"in {view.get('target')}: ")]
+        for text in obstacles + faults:
+            if named := self.named_in(text):
+                self.company.holdfast("ready")
+                self.expect_refusal([] if text in faults else named)
+                self.fix(named, text)
+                return False
+        return bool(view["isReady"]) and not obstacles and is_all_told
+
+    def expect_refusal(self, habits: list[Habit]) -> None:
+        """For when `holdfast ready` has said no because of them."""
+        with by_rule(4):
+            for option in "--dry-run", "":
+                answer = self.company.holdfast(f"switchover shop {option} --reason 'all the same'")
+                answer.must_be(REFUSED, *(habit.told for habit in habits))
+
+    def expect_ready(self, rule: int) -> None:
+        try:
+            self.company.wait("the shop to be ready", lambda: self.company.holdfast("ready", is_noted=False).code == DONE)
+        except Failure as failure:
+            ready = self.company.holdfast("ready")
+            raise Broken(rule, f"{failure}: {ready.text}{ready.error}") from failure
+
+    # On the hosts
+
+    def check_hosts(self) -> list[Answer]:
+        def check(host: Host) -> Answer:
+            return self.company.hear(host.type("holdfast-agent --check"))
+
+        company = self.company
+        return [*side_by_side(check, company.agents), company.hear(company.controller.type("holdfast-controller --check"))]
+
+    def expect_checks_agree(self) -> None:
+        """For when `holdfast ready` has said yes."""
+        errors = [line for one in self.check_hosts() if one.code != DONE for line in (one.text + one.error).splitlines()
+                  if not line.startswith(("ok", "warning"))]
+        hold(4, not errors, "`holdfast ready` says yes, and `--check` says:\n" + "\n".join(errors))

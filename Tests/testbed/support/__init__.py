@@ -1,0 +1,1 @@
+"""Processes, command results, waiting, and the scenario runner."""

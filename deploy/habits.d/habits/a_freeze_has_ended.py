@@ -1,7 +1,0 @@
-"""Who knows that freezes are forgotten gives each an end."""
-
-from company import Company
-
-
-def afternoon(company: Company) -> None:
-    company.holdfast("freeze shop --for 2s --reason 'migration'")

@@ -1,9 +1,0 @@
-"""Who freezes everything for some maintenance goes home when that is done."""
-
-from company import Company
-
-TOLD = "frozen"
-
-
-def morning(company: Company) -> None:
-    company.holdfast("freeze --reason 'network maintenance'")

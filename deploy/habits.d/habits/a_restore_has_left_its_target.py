@@ -1,8 +1,0 @@
-"""Who has once restored a backup to a point in time still has that point in the configuration."""
-
-from company import Company
-
-
-def files(company: Company) -> None:
-    company.servers.set(company.servers.home, recovery_target_time="2020-02-02 02:02:02+00", recovery_target_action="promote",
-                        recovery_target_timeline="current")

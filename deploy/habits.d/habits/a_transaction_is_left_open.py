@@ -1,9 +1,0 @@
-"""Somebody has typed BEGIN, and gone to lunch."""
-
-from company import Company
-
-ABOUT = "timeouts"
-
-
-def morning(company: Company) -> None:
-    company.servers.begin_session(company.servers.home, "BEGIN; INSERT INTO orders VALUES ('never confirmed');")

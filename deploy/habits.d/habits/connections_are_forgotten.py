@@ -1,7 +1,0 @@
-"""Firewalls between regions are restarted, and end all connections that go through them."""
-
-from company import Company
-
-
-def afternoon(company: Company) -> None:
-    company.controller.do("ss --kill --no-header state established 'sport = :7420'")

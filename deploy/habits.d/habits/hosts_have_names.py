@@ -1,9 +1,0 @@
-"""Most companies know their hosts by name: in certificates, plans and connection strings."""
-
-from company import Company
-
-ABOUT = "names"
-
-
-def outline(company: Company) -> None:
-    company.name_hosts()

@@ -1,7 +1,0 @@
-"""Red Hat's packages, and many who have learnt there, have the server keep its logs in the data directory."""
-
-from company import Company
-
-
-def servers(company: Company) -> None:
-    company.servers.set(logging_collector="on", log_directory="log", log_connections="on")

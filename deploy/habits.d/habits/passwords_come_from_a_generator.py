@@ -1,9 +1,0 @@
-"""A password from a generator has quotes, blanks, backslashes and dollars."""
-
-from company import Company
-
-ABOUT = "logins"
-
-
-def outline(company: Company) -> None:
-    company.servers.password = "a'b \"c\\d $e:%f=#ü"

@@ -1,9 +1,0 @@
-"""Between regions, servers speak TLS and check each other's certificates."""
-
-from company import Company
-
-ABOUT = "logins version"
-
-
-def servers(company: Company) -> None:
-    company.servers.use_certificate(company.make_certificate())

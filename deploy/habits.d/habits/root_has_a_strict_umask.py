@@ -1,8 +1,0 @@
-"""Benchmarks for hardening let no one else read what root makes."""
-
-from company import Company
-
-
-def database(company: Company) -> None:
-    for host in *company.agents, company.desk:
-        host.append("/etc/environment", "umask 077\n")

@@ -1,8 +1,0 @@
-"""In clouds all hosts of a region reach the others from one address."""
-
-from company import Company
-from world.programs import run
-
-
-def hosts(company: Company) -> None:
-    run("nft", "add table inet translation { chain out { type nat hook postrouting priority 100; tcp dport 7420 masquerade; }; }")

@@ -1,9 +1,0 @@
-"""An upgrade of the package restarts the only controller."""
-
-from company import Company
-
-ABOUT = "controller-restart"
-
-
-def afternoon(company: Company) -> None:
-    company.controller.do("systemctl restart holdfast-controller")

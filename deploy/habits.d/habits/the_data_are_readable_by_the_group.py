@@ -1,7 +1,0 @@
-"""Backup tools that run as a user of their own read the data by its group."""
-
-from company import Company
-
-
-def outline(company: Company) -> None:
-    company.servers.creation += ["--allow-group-access"]

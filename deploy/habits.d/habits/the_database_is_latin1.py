@@ -1,9 +1,0 @@
-"""Databases from before 2005 still have their old encoding."""
-
-from company import Company
-
-ABOUT = "language logins"
-
-
-def outline(company: Company) -> None:
-    company.servers.creation += ["--encoding", "LATIN1", "--locale", "C"]

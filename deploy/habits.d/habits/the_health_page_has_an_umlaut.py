@@ -1,9 +1,0 @@
-"""People paste the address of a page as their browser shows it."""
-
-from company import Company
-
-ABOUT = "url"
-
-
-def files(company: Company) -> None:
-    company.plan["checks"]["web"]["with"]["url"] = "{{region.endpoints.web}}/zustand/münchen?für=alle"

@@ -1,7 +1,0 @@
-"""Upgrades restart the name server, too."""
-
-from company import Company
-
-
-def afternoon(company: Company) -> None:
-    company.names.host.do("systemctl restart named; until dig +short +tries=1 +time=1 @localhost example.com SOA | grep -q hostmaster; do sleep 0.05; done")

@@ -1,7 +1,0 @@
-"""To save money the standby has a smaller host, and lower settings."""
-
-from company import Company
-
-
-def servers(company: Company) -> None:
-    company.servers.set(company.servers.away, shared_buffers="4MB", work_mem="1MB", max_wal_size="96MB")

@@ -1,9 +1,0 @@
-"""Who handles money makes every transaction serializable."""
-
-from company import Company
-
-
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, "ALTER ROLE holdfast SET default_transaction_isolation = serializable;"
-                                              "ALTER ROLE rejoin SET default_transaction_isolation = serializable;"
-                                              "ALTER ROLE shop SET default_transaction_isolation = serializable;")
