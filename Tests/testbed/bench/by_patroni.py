@@ -5,7 +5,7 @@ import shutil
 
 from testbed.suites.lab.etcd import CLIENT_PORT, PREFIX, USER
 from testbed.bench.kept import Kept, own
-from testbed.clusters.printshop.postgres import BIN, PORT
+from testbed.services.postgres import BIN, PORT
 from testbed.hosts.regions import EAST, REGIONS, SERVING, WEST
 
 REST_PORT = 8008

@@ -1,7 +1,7 @@
 """A server in each region that serves, which pg_auto_failover looks after; its monitor stands in the third region."""
 
 from testbed.bench.kept import Kept, own
-from testbed.clusters.printshop.postgres import BIN, PORT
+from testbed.services.postgres import BIN, PORT
 from testbed.hosts.regions import EAST, WEST, WITNESS
 
 PROGRAM = ["env", f"PATH={BIN}:/usr/bin:/bin", "pg_autoctl", "create"]

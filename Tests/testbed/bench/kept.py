@@ -2,7 +2,8 @@
 
 import shutil
 
-from testbed.clusters.printshop.postgres import AS_POSTGRES, Postgres
+from testbed.clusters.printshop.postgres import Postgres
+from testbed.services.postgres import AS_POSTGRES
 from testbed.support.programs import Failure
 from testbed.hosts.regions import EAST
 

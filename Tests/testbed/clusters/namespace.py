@@ -1,23 +1,28 @@
-"""A company with a shop in three regions, set up as the guide says. Habits change its attributes, and what is on its hosts."""
+"""A shop in three regions on hosts in namespaces, set up as the guide says. Variants change its attributes, and what is on its hosts."""
 
 import json
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import yaml  # type: ignore[import-untyped]
 
-from testbed.hosts.namespace import PATIENCE, Diary, Host, Site, bracketed, prepare_router
-from testbed.paths import DEPLOY, TESTBED
-from testbed.services.bind import KEY_FILE, NAME, ZONE, NameServer, record_type
-from testbed.services.pager import PAGER_PORT, Customer, Pager
-from testbed.services.postgres import Servers
+from testbed.clients.writes import Customer
+from testbed.clusters.base import SHOP, SHOP_COMMAND, TestCluster, install_shop, side_by_side
+from testbed.hosts.host import Diary
+from testbed.hosts.namespace import PATIENCE, NamespaceHost, install_programs
+from testbed.hosts.sites import Site, bracketed
+from testbed.paths import DEPLOY
+from testbed.services import postgres
+from testbed.services.bind import KEY_FILE, NAME, ZONE, record_type
 from testbed.support.answer import Answer
-from testbed.support.programs import Failure
+from testbed.support.claims import wait_for
 
+#: With addresses for documentation (RFC 5737, 3849).
+SITES = [("us-east-1", "east", "192.0.2.0/24", "2001:db8:1::/64"), ("us-west-2", "west", "198.51.100.0/24", "2001:db8:2::/64"),
+         ("eu-west-1", "witness", "203.0.113.0/25", "2001:db8:3::/64"), ("outside", "outside", "203.0.113.128/25", "2001:db8:4::/64")]
 PLAN_FILE = "acme/shop.yaml"
 #: Shorter than by default, so that a day takes a minute.
 DETECTION = {"confirm": "3s", "recover": "3s", "lease": {"ttl": "5s"}}
@@ -29,34 +34,23 @@ def as_yaml(content: Any) -> str:
     return str(yaml.safe_dump(json.loads(json.dumps(content)), sort_keys=False, allow_unicode=True, width=1000))
 
 
-def side_by_side(work: Callable[[Host], Any], hosts: list[Host] | tuple[Host, ...]) -> list[Any]:
-    with ThreadPoolExecutor(len(hosts)) as pool:
-        return list(pool.map(work, hosts))
-
-
-class Company:
+class NamespaceCluster(TestCluster[NamespaceHost]):
     def __init__(self, binaries: Path, directory: Path, diary: Diary) -> None:
-        self.diary = diary
-        self.east = Site("us-east-1", "east", "192.0.2.0/24", "2001:db8:1::/64")
-        self.west = Site("us-west-2", "west", "198.51.100.0/24", "2001:db8:2::/64")
-        self.witness = Site("eu-west-1", "witness", "203.0.113.0/25", "2001:db8:3::/64")
-        self.outside = Site("outside", "outside", "203.0.113.128/25", "2001:db8:4::/64")
-        self.regions = [self.east, self.west, self.witness]
-        self.agents = [Host(site, f"{site.label}-{index}", 4 + index, directory, diary) for site in self.regions for index in (1, 2)]
-        self.desk = Host(self.outside, "desk", 20, directory, diary)
-        self.names = NameServer(Host(self.outside, "ns1", 53, directory, diary))
-        self.hosts = [*self.agents, self.desk, self.names.host]
+        *regions, outside = (Site[NamespaceHost](*site) for site in SITES)
+        for site in regions:
+            for index in 1, 2:
+                NamespaceHost(site, f"{site.label}-{index}", 4 + index, directory, diary)
+        desk, name_server = NamespaceHost(outside, "desk", 20, directory, diary), NamespaceHost(outside, "ns1", 53, directory, diary)
+        super().__init__(regions, desk, name_server, "::", diary)
         self.controller = self.witness.first
-        self.servers = Servers(self.east.first, self.west.first)
-        #: The host of the database that is to take orders.
+        #: The host of the database that is to take writes.
         self.active = self.servers.home
-        self.customer, self.pager = Customer(self.names.host), Pager(diary)
-        self.shop: dict[str, Any] = {
-            "page": "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 3\r\n\r\nok\n", "asks_database": False, "certificate": None}
+        self.customer = Customer(name_server, NAME)
+        self.shop: dict[str, Any] = dict(SHOP)
         self.plan: dict[str, Any] = {}
         #: What stands in /etc/holdfast of each host besides its bundle: agent.yaml, and connection strings.
-        self.agent_files: dict[Host, dict[str, Any]] = {}
-        self.logins: dict[Host, dict[str, str]] = {}
+        self.agent_files: dict[NamespaceHost, dict[str, Any]] = {}
+        self.logins: dict[NamespaceHost, dict[str, str]] = {}
         #: How people write a plan, and what their editor makes of a text.
         self.notation: Callable[[Any], str] = as_yaml
         self.editor: Callable[[str], str] = str
@@ -66,24 +60,37 @@ class Company:
         self.maintenance: list[tuple[float, float]] = []
         #: All that Holdfast has said on terminals.
         self.said: list[str] = []
-        prepare_router(binaries, directory)
+        install_programs(binaries, directory)
 
     # The steps of the set-up; habits have their moments between them
 
     def install_hosts(self) -> None:
-        for site in (*self.regions, self.outside):
-            site.build()
+        for name, value in {"all/forwarding": 1, "default/accept_dad": 0}.items():
+            Path("/proc/sys/net/ipv6/conf", name).write_text(f"{value}\n")
+        self.build_network()
         for host in self.hosts:
             host.install(self.names.host.address)
             self.names.add(host.label, host.address)
         self.names.add("shop", self.east.first.address)
         self.desk.set_variables(HOLDFAST_CONFIG="/srv/acme/operator/config.yaml")
-        self.pager.listen()
 
     def create_servers(self) -> None:
-        self.desk.write("/srv/dns.key", self.names.make_key())
-        self.names.start()
-        side_by_side(self.servers.create, self.servers.hosts)
+        self.start_name_server("/srv/dns.key")
+        side_by_side(self.create_server, self.servers.hosts)
+
+    def create_server(self, host: NamespaceHost) -> None:
+        server = self.servers.on(host)
+        server.create(*self.servers.creation)
+        # Debian switches TLS on where it finds a certificate, which not every machine has.
+        server.set(ssl="off", shared_buffers="16MB")
+        server.allow(postgres.SHOP_RULE)
+        self.servers.configure(host, wal_keep_size="4GB")
+
+    def start_primary(self) -> None:
+        primary = self.servers.on(self.servers.home)
+        primary.start()
+        self.servers.create_roles()
+        primary.sql(postgres.SHOP)
 
     def draft_files(self) -> None:
         """`holdfast init`, the bundles, and what the guide has people add to them."""
@@ -95,8 +102,11 @@ class Company:
         for host in self.agents:
             self.agent_files[host] = yaml.safe_load(host.read("/etc/holdfast/agent.yaml"))
             if host.site is not self.witness:
-                self.agent_files[host] |= self.servers.agent_file(host)
+                self.agent_files[host] |= {"databases": {"main": self.servers.agent_database(host, "shop")}}
                 self.logins[host] = self.servers.logins(host)
+            if host in self.servers.hosts:
+                self.agent_files[host]["fences"] = {"shop": {
+                    "kind": "nftables", "ports": [self.servers.port], "standbys": self.servers.peers(host), "fence_timeout": "2s"}}
         self.draft_plan()
 
     def draft_plan(self) -> None:
@@ -112,15 +122,10 @@ class Company:
             group["record"]["values"][site.name] = [site.first.address]
         plan["communications"]["channels"]["on-call"]["with"]["url"] = f"{self.pager_url}/pages"
 
-    @property
-    def pager_url(self) -> str:
-        return f"http://{bracketed(self.outside.router)}:{PAGER_PORT}"
-
     def start(self) -> None:
         self.save_plan()
         for host in self.servers.hosts:
-            host.write("/etc/shop.json", json.dumps(self.shop | {"port": self.servers.port}))
-            host.write("/srv/shop.py", (TESTBED / "services/database_shop.py").read_text())
+            install_shop(host, self.shop | {"port": self.servers.port})
         for host in self.agents:
             self.save_agent_files(host)
         self.controller.do("systemctl enable holdfast-controller && systemctl start holdfast-controller")
@@ -128,17 +133,17 @@ class Company:
         self.wait("the controller to answer", lambda: self.holdfast("status").code == 0)
         side_by_side(self.start_agent, self.agents)
 
-    def start_agent(self, host: Host) -> None:
+    def start_agent(self, host: NamespaceHost) -> None:
         host.do("systemctl enable holdfast-boot-fence holdfast-agent && systemctl start holdfast-agent")
         if host in self.servers.hosts:
-            host.serve("shop", "/usr/bin/python3 /srv/shop.py")
+            host.serve("shop", SHOP_COMMAND)
 
     # What people do
 
     def save_plan(self) -> None:
         self.desk.write(f"/srv/{PLAN_FILE}", self.editor(self.notation(self.plan)))
 
-    def save_agent_files(self, host: Host) -> None:
+    def save_agent_files(self, host: NamespaceHost) -> None:
         host.write("/etc/holdfast/agent.yaml", self.editor(as_yaml(self.agent_files[host])))
         for name, login in self.logins.get(host, {}).items():
             host.write(f"/etc/holdfast/{name}", self.editor(f"{login}\n"), 0o600)
@@ -152,7 +157,7 @@ class Company:
     def copy_dns_key(self) -> None:
         self.controller.write("/etc/holdfast/dns.key", self.names.host.read(KEY_FILE))
 
-    def renew_certificate(self, host: Host, days: int = 365) -> None:
+    def renew_certificate(self, host: NamespaceHost, days: int = 365) -> None:
         name = host.known.replace(":", "-")
         issued = self.holdfast(f"pki issue agent {host.site.name} {name} --renew --days {days} --dir acme/pki --output json").view
         host.write("/etc/holdfast/agent.crt", self.desk.do(f"cat {issued['certificate']}"))
@@ -202,12 +207,4 @@ class Company:
     @staticmethod
     def wait(what: str, question: Callable[[], Any]) -> Any:
         """What the question answers as soon as it answers anything."""
-        end = time.monotonic() + PATIENCE
-        while True:
-            asked = time.monotonic()
-            if answer := question():
-                return answer
-            if asked > end:
-                raise Failure(f"waited {PATIENCE} s in vain for {what}")
-            # A question that is work for the machine is asked a fifth of the time.
-            time.sleep(min(max(0.05, 4 * (time.monotonic() - asked)), 1))
+        return wait_for(what, question, PATIENCE, pause=0.05)

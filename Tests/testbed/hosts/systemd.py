@@ -1,24 +1,32 @@
-"""A system of its own on this machine, with its own network once systemd runs there."""
+"""Hosts with systemd, in systemd-nspawn."""
 
-import time
-from collections.abc import Callable
+import os
+import shutil
+import subprocess
 from pathlib import Path
-from typing import Any
 
-from testbed.support.programs import DEADLINE, Failure, Program, children, run
+from testbed.hosts.host import Diary, Host, overlay
+from testbed.hosts.sites import Site, SiteHost
+from testbed.paths import DEPLOY
+from testbed.support.claims import wait_for
+from testbed.support.programs import Failure, Program, children, run
 
-# What is told about directories of this machine would mislead there.
+# Variables that name directories of this machine would mislead there.
 ENVIRONMENT = ["env", "--unset=TMPDIR", "--unset=PYTHONPATH", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
 
 
-class Host:
+class SystemdHost(Host):
     """A directory to change into at first, and a host of its own when it has booted. /srv there is the directory around it."""
+
+    label = "host"
+    timeout = 900
+    has_systemd = True
 
     def __init__(self, work: Path) -> None:
         self.work, self.root = work, work / "host"
         self.entering = ["chroot", str(self.root)]
 
-    def boot(self, target: str) -> None:
+    def boot_into(self, target: str) -> None:
         machine = Program(
             ["systemd-nspawn", "--quiet", "--directory", self.root, "--register=no", "--keep-unit", "--private-network", "--console=pipe",
              "--bind-ro", f"{self.work}:/srv", "--boot", "--", f"--unit={target}"], self.work / "machine.log", self.work)
@@ -26,16 +34,22 @@ class Host:
         self.entering = ["nsenter", f"--target={first}", "--all", "--root", "--wd"]
         wait_for(target, lambda: self.state(target) == "active")
 
+    def file(self, path: str) -> Path:
+        return self.root / Path(path).relative_to("/")
+
+    def shell(self, command: str) -> list[str]:
+        return [*self.entering, *ENVIRONMENT, "sh", "-c", f"cd /root && {command}"]
+
     def run(self, *command: object) -> str:
         return run(*self.entering, *ENVIRONMENT, *command)
 
-    def apt(self, *order: str) -> None:
-        self.run("apt-get", "--quiet", "--yes", *order)
+    def apt(self, *arguments: str) -> None:
+        self.run("apt-get", "--quiet", "--yes", *arguments)
 
     def state(self, unit: str) -> str:
         return self.show(unit, "ActiveState")
 
-    def process(self, unit: str) -> str:
+    def main_process(self, unit: str) -> str:
         return self.show(unit, "MainPID")
 
     def show(self, unit: str, fact: str) -> str:
@@ -45,18 +59,70 @@ class Host:
             # systemd has not begun to answer.
             return ""
 
-    def read(self, path: str) -> str:
-        return (self.root / path).read_text()
+    def install_units(self) -> None:
+        """What the packages install besides the programs and their manuals."""
+        packaging = DEPLOY / "package.d"
+        shutil.copy(packaging / "holdfast-controller/holdfast-etcd", self.file("/usr/bin"))
+        for unit in (DEPLOY / "systemd").glob("*.service"):
+            shutil.copy(unit, self.file("/usr/lib/systemd/system"))
+        for example in packaging.glob("holdfast-*/*.yaml"):
+            self.write(f"/usr/share/doc/{example.parent.name}/examples/{example.name}", example.read_text())
+        self.write("/usr/lib/sysusers.d/holdfast-controller.conf", (packaging / "holdfast-controller/sysusers").read_text())
 
-    def write(self, path: str, text: str) -> None:
-        (self.root / path).parent.mkdir(parents=True, exist_ok=True)
-        (self.root / path).write_text(text)
+
+def control_groups(name: str) -> list[Path]:
+    """Each systemd needs a branch of its own, in every hierarchy that it manages."""
+    own = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
+    root = Path("/sys/fs/cgroup")
+    trees = {"": root} if (root / "cgroup.procs").exists() else {"": root / "unified", "name=systemd": root / "systemd"}
+    return [tree / own[kind].lstrip("/") / name for kind, tree in trees.items() if tree.exists()]
 
 
-def wait_for(what: str, question: Callable[[], Any]) -> Any:
-    end = time.monotonic() + DEADLINE
-    while time.monotonic() < end:
-        if answer := question():
-            return answer
-        time.sleep(0.1)
-    raise Failure(f"waited {DEADLINE} s in vain for {what}")
+class Machine(SystemdHost, SiteHost):
+    """A copy of an image, in a site. `lower` has the layers of the image."""
+
+    def __init__(self, site: Site["Machine"], number: int, directory: Path, lower: str, diary: Diary) -> None:
+        SiteHost.__init__(self, site, str(site.network[number]), number, diary)
+        SystemdHost.__init__(self, directory / self.address)
+        self.lower = lower
+        self.groups = control_groups(f"holdfast-{os.urandom(4).hex()}")
+        overlay(lower, self.work, self.root)
+
+    @property
+    def is_running(self) -> bool:
+        return bool(self.process and self.machine.is_running)
+
+    def power_on(self) -> None:
+        for group in self.groups:
+            group.mkdir(exist_ok=True)
+        joining = "".join(f"echo 0 >{group}/cgroup.procs; " for group in self.groups)
+        self.machine = Program(
+            ["sh", "-c", f'{joining}exec "$@"', "sh", "systemd-nspawn", "--quiet", "--directory", self.root, "--register=no",
+             "--keep-unit", f"--machine=host-{self.address.replace('.', '-')}", "--private-network", "--console=pipe",
+             "--resolv-conf=off", "--boot"], self.work / "machine.log", self.work)
+
+    def plug_in(self) -> None:
+        def first() -> list[int]:
+            return [one for one in children(self.machine.process.pid) if Path(f"/proc/{one}/comm").read_text() == "systemd\n"]
+
+        self.connect(wait_for("a first process", first)[0])
+        self.entering = ["nsenter", f"--target={self.process}", "--all", "--root", "--wd"]
+        wait_for("ssh", lambda: self.state("ssh") == "active")
+
+    def boot(self) -> None:
+        self.power_on()
+        self.plug_in()
+
+    def power_off(self) -> None:
+        super().power_off()
+        self.machine.process.wait()
+        self.remove_groups()
+
+    def remove_groups(self) -> None:
+        for group in self.groups:
+            subprocess.run(["find", group, "-depth", "-type", "d", "-delete"], capture_output=True, check=False)
+
+    def lose_disk(self) -> None:
+        run("umount", self.root)
+        shutil.rmtree(self.work)
+        overlay(self.lower, self.work, self.root)

@@ -1,6 +1,6 @@
 """The zone's primary, a BIND as the guide sets it up (deploy/guide/dns.md). It is the resolver of all hosts too."""
 
-from testbed.hosts.namespace import Host
+from testbed.hosts.sites import SiteHost
 
 ZONE, NAME = "example.com", "shop.example.com"
 KEY_FILE = "/etc/bind/holdfast.key"
@@ -13,9 +13,9 @@ controls {{ }};
 
 
 class NameServer:
-    """The attributes are for habits to change before it starts."""
+    """The attributes are for variants to change before it starts."""
 
-    def __init__(self, host: Host) -> None:
+    def __init__(self, host: SiteHost) -> None:
         self.host = host
         self.records: list[str] = []
         self.algorithm = "hmac-sha256"
@@ -36,11 +36,11 @@ class NameServer:
         zone = f'zone "{ZONE}" {{ type primary; file "{ZONE}"; {self.policy} }};'
         text = CONFIGURATION.format(key_file=KEY_FILE, zones=self.zones.replace("{zone}", zone))
         self.host.write("/etc/bind/named.conf", text)
-        self.host.serve("named", "/usr/bin/named -g -n 1")
-        self.host.do(f"until dig +short +tries=1 +time=1 @localhost {ZONE} SOA | grep -q hostmaster; do sleep 0.05; done")
+        self.host.do("systemctl enable named && systemctl start named")
+        self.host.do(f"until dig +short +tries=1 +time=1 @127.0.0.1 {ZONE} SOA | grep -q hostmaster; do sleep 0.05; done")
 
-    def update(self, order: str) -> None:
-        self.host.do(f"nsupdate -k {KEY_FILE}", f"server localhost\nupdate {order}\nsend\n")
+    def update(self, change: str) -> None:
+        self.host.do(f"nsupdate -k {KEY_FILE}", f"server localhost\nupdate {change}\nsend\n")
 
 
 def record_type(address: str) -> str:

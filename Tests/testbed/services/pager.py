@@ -1,77 +1,24 @@
-"""Those who see the company from outside: a customer who orders by its name, and the pager of the person on call."""
+"""The pager of the on-call: a web server that receives a plan's webhook."""
 
-import http.client
+import hashlib
+import hmac
 import json
 import socket
 import threading
 import time
 from dataclasses import dataclass
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from itertools import count
 
-from testbed.clients import dns
-from testbed.hosts.namespace import Diary, Host
-from testbed.services.bind import NAME
-
-PAGER_PORT = 9000
-
-
-@dataclass(frozen=True)
-class Order:
-    """One try, as the shop has noted it."""
-
-    name: str
-    asked: float
-    answered: float
-    #: `taken`, `refused` by the database, or `closed` where it was not reached.
-    outcome: str
-
-
-def orders(host: Host) -> list[Order]:
-    """Also of a host without power."""
-    file = host.disks["/srv"] / "orders.log"
-    lines = file.read_text().split("\n")[:-1] if file.exists() else []
-    return [Order(name, float(asked), float(answered), outcome) for name, asked, answered, outcome in map(str.split, lines)]
-
-
-class Customer(threading.Thread):
-    PERIOD = 0.2
-
-    def __init__(self, name_server: Host) -> None:
-        super().__init__(daemon=True)
-        self.name_server = name_server
-        #: Where and when the last order was taken.
-        self.last = ("", 0.0)
-
-    def run(self) -> None:
-        for number in count():
-            asked = time.monotonic()
-            for address in dns.ask(self.name_server.address, NAME).addresses[:1]:
-                if self.order(address, f"customer-{number}"):
-                    self.last = (address, asked)
-            time.sleep(self.PERIOD)
-
-    @staticmethod
-    def order(address: str, name: str) -> bool:
-        connection = http.client.HTTPConnection(address, 80, timeout=1)
-        try:
-            connection.request("POST", f"/order/{name}")
-            return connection.getresponse().status == 200
-        except (OSError, http.client.HTTPException):
-            return False
-        finally:
-            connection.close()
-
-    def is_served(self, host: Host, since: float) -> bool:
-        address, asked = self.last
-        return address == host.address and asked > since
+from testbed.hosts.host import Diary
 
 
 @dataclass(frozen=True)
 class Message:
+    #: By the monotonic clock.
     at: float
     severity: str
     key: str
+    application: str | None
     title: str
     details: list[str]
 
@@ -81,50 +28,75 @@ class Message:
 
 
 class Pager:
-    """It takes what is sent to a proxy too."""
+    """It accepts any path, and so also what is sent to a proxy. With a `secret`, it accepts only signed messages."""
 
-    def __init__(self, diary: Diary) -> None:
-        self.diary = diary
+    def __init__(self, address: str, port: int, secret: str | None = None, diary: Diary | None = None) -> None:
+        self.address, self.port, self.secret, self.diary = address, port, secret, diary
         self.messages: list[Message] = []
-        #: So many of the next messages are answered with an error.
-        self.refusals = 0
+        #: Those with a wrong signature.
+        self.forged: list[Message] = []
+        #: While it is set, every message is answered with 403 and this text.
+        self.refusal: str | None = None
+        #: So many of the next messages are answered with 503.
+        self.errors = 0
 
     def listen(self) -> None:
+        """In the network namespace of the calling thread."""
         pager = self
 
         class Handler(BaseHTTPRequestHandler):
             def do_POST(self) -> None:
-                self.send_response(pager.take(self.rfile.read(int(self.headers["content-length"]))))
+                body = self.rfile.read(int(self.headers["content-length"]))
+                status, text = pager.receive(body, self.headers.get("holdfast-signature", ""))
+                self.send_response(status)
                 self.end_headers()
+                self.wfile.write(text.encode())
 
             def log_message(self, *_: object) -> None:
                 pass
 
         class Server(ThreadingHTTPServer):
-            address_family = socket.AF_INET6
+            address_family = socket.AF_INET6 if ":" in pager.address else socket.AF_INET
 
             def server_bind(self) -> None:
-                """Without asking for its own name."""
+                """Without resolving its own name."""
                 self.socket.bind(self.server_address)
 
-        threading.Thread(target=Server(("::", PAGER_PORT), Handler).serve_forever, daemon=True).start()
+        threading.Thread(target=Server((self.address, self.port), Handler).serve_forever, daemon=True).start()
 
-    def take(self, body: bytes) -> int:
-        if self.refusals:
-            self.refusals -= 1
-            return 503
+    def receive(self, body: bytes, signature: str) -> tuple[int, str]:
+        """Returns the status and the text of the response."""
+        if self.refusal:
+            return 403, self.refusal
+        if self.errors:
+            self.errors -= 1
+            return 503, ""
         sent = json.loads(body)
-        message = Message(time.monotonic(), sent["severity"], sent["deduplicationKey"], sent["title"], sent["details"])
-        self.diary.note(f"{message.severity.upper()} {message.key}", message.text)
+        message = Message(time.monotonic(), sent["severity"], sent["deduplicationKey"], sent.get("application"), sent["title"],
+                          sent["details"])
+        if self.secret and not is_signed(body, signature, self.secret):
+            self.forged.append(message)
+            return 403, "forged"
+        if self.diary:
+            self.diary.note(f"{message.severity.upper()} {message.key}", message.text)
         self.messages.append(message)
-        return 204
+        return 204, ""
+
+    def find(self, text: str) -> Message | None:
+        """The first message of any severity that has the text in its title or details."""
+        return next((one for one in self.messages if text in " ".join([one.title, *one.details])), None)
 
     @property
     def pages(self) -> list[Message]:
         return [one for one in self.messages if one.severity == "page"]
 
     @property
-    def standing(self) -> list[Message]:
-        """The pages that were not ended."""
+    def unresolved(self) -> list[Message]:
         last = {one.key: one for one in self.messages if one.severity in ("page", "resolved")}
         return [one for one in last.values() if one.severity == "page"]
+
+
+def is_signed(body: bytes, signature: str, secret: str) -> bool:
+    parts = dict(part.split("=", 1) for part in signature.split(",") if "=" in part)
+    code = hmac.new(secret.encode(), f"{parts.get('t', '')}.".encode() + body, hashlib.sha256).hexdigest()
+    return hmac.compare_digest(code, parts.get("v1", ""))

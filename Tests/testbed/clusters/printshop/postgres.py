@@ -3,8 +3,9 @@
 import os
 import shlex
 import shutil
-from pathlib import Path
 
+from testbed.hosts.host import RegionHost
+from testbed.services.postgres import AS_POSTGRES, BIN, PORT, StandaloneServer
 from testbed.paths import TESTBED
 from testbed.hosts.network import inside
 from testbed.clusters.printshop.plans import changed
@@ -12,30 +13,12 @@ from testbed.support.programs import DEADLINE, Failure
 from testbed.clients.questions import Database
 from testbed.hosts.regions import APPLICATION, EAST, SERVING, WEST
 
-PORT = 5432
 # In seconds: how often each server is asked whether it would take a write.
 PERIOD = 0.02
 # In seconds of writes. More than can be lost here, also on a busy machine: no failover is to be held.
 RPO = 60
 # Debian's own, which has Debian's modules.
 PYTHON = "/usr/bin/python3"
-BIN = max(Path("/usr/lib/postgresql").glob("*/bin"), default=Path("/usr/lib/postgresql/bin"))
-# A server refuses to run as root.
-AS_POSTGRES = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups", "--pdeathsig", "KILL"]
-SETTINGS = """
-listen_addresses = '*'
-unix_socket_directories = '{socket}'
-unix_socket_permissions = 0700
-fsync = off
-shared_buffers = 16MB
-# What pg_rewind needs.
-wal_log_hints = on
-wal_keep_size = 64MB
-# It commits too, and what was committed is counted.
-autovacuum = off
-wal_receiver_timeout = 5s
-wal_retrieve_retry_interval = 1s
-"""
 
 
 DNS = "\ndns:\n"
@@ -86,19 +69,11 @@ class Postgres:
         world.cluster.standbys = {one.name: [other.address] for one, other in [(EAST, WEST), (WEST, EAST)]}
 
     def start(self):
-        data = self.data(EAST)
-        inside(EAST, *AS_POSTGRES, BIN / "initdb", "-D", data, "-U", "postgres", "-A", "trust", "--no-sync")
-        with open(data / "pg_hba.conf", "a") as rules:
-            rules.write("host all all all trust\nhost replication all all trust\n")
-        with open(data / "postgresql.conf", "a") as settings:
-            settings.write(SETTINGS.format(socket=self.socket(EAST)))
+        self.on(EAST).create()
         self.begin(EAST)
         self.ask(EAST, "CREATE TABLE orders (number bigint PRIMARY KEY)")
         source = f"host={EAST.address} port={PORT} user=postgres"
-        copy = self.data(WEST)
-        inside(WEST, *AS_POSTGRES, BIN / "pg_basebackup", "-D", copy, "-d", source, "-R", "-X", "stream", "-c", "fast")
-        with open(copy / "postgresql.conf", "a") as settings:
-            settings.write(f"unix_socket_directories = '{self.socket(WEST)}'\n")
+        self.on(WEST).clone(source)
         self.begin(WEST)
 
     def begin(self, region):
@@ -120,8 +95,7 @@ class Postgres:
     def synchronise(self):
         """The primary confirms only what its standby has on disk too. Its own file says so, which the standby has no copy of:
         a new primary must not wait for a standby that is gone."""
-        with open(self.data(EAST) / "postgresql.conf", "a") as settings:
-            settings.write("synchronous_standby_names = '*'\n")
+        self.on(EAST).set(synchronous_standby_names="*")
         self.ask(EAST, "SELECT pg_reload_conf()")
 
     def crash(self, region):
@@ -137,6 +111,9 @@ class Postgres:
         self.off(region).touch()
         inside(region, "kill", "-KILL", (self.data(region) / "postmaster.pid").read_text().split()[0])
 
+    def on(self, region):
+        return StandaloneServer(RegionHost(region), self.data(region), self.socket(region))
+
     def data(self, region):
         return self.directory / region.name
 
@@ -150,11 +127,10 @@ class Postgres:
 
     def place(self, region):
         """How clients on the server's host connect to it."""
-        return f"host={self.socket(region)} port={PORT} user=postgres dbname=postgres connect_timeout=5"
+        return self.on(region).dsn
 
     def ask(self, region, statement):
-        return inside(region, "timeout", DEADLINE, BIN / "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-d", self.place(region),
-                      "-c", statement)
+        return self.on(region).sql(statement)
 
     def state(self, region):
         """`standby`, `primary`, `fenced` where it is one whose port is closed, or `silent` where it does not answer."""
@@ -197,10 +173,8 @@ class Postgres:
         off, data = self.off(region), self.data(region)
         stop = shlex.join(map(str, [*AS_POSTGRES, BIN / "pg_ctl", "-D", data, "-m", "fast", "-w", "-s", "stop"]))
         place = f"host={source.address} port={PORT} user=postgres dbname=postgres"
-        return {"main": {
-            "source_dsn_file": self.secret(f"{region.name}-source", place), "application": APPLICATION, "data": str(data),
-            "programs": str(BIN), "stop": ["sh", "-c", f"touch {off} && {stop}"], "start": ["rm", "-f", str(off)],
-        }}
+        return {"main": self.on(region).agent_settings(
+            APPLICATION, self.secret(f"{region.name}-source", place), ["sh", "-c", f"touch {off} && {stop}"], ["rm", "-f", str(off)])}
 
     def secret(self, name, text):
         """A file that only its owner reads."""

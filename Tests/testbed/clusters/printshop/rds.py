@@ -4,11 +4,12 @@ import json
 import threading
 import time
 
-from testbed.clusters.printshop.postgres import AS_POSTGRES, BIN, PORT, Postgres
+from testbed.clusters.printshop.postgres import Postgres
 from testbed.hosts.network import inside
 from testbed.hosts.regions import SERVING, WEST, Region, other
 from testbed.services.aws import AWS
 from testbed.services.aws_account import INSTANCES
+from testbed.services.postgres import AS_POSTGRES, BIN, PORT
 
 
 class RDS(threading.Thread):
@@ -37,7 +38,5 @@ class RDS(threading.Thread):
             inside(region, *AS_POSTGRES, BIN / "pg_ctl", "-D", data, "-m", "immediate", "-w", "-s", "stop")
         data.rename(data.with_suffix(f".{time.monotonic_ns()}"))
         source = f"host={other(region).address} port={PORT} user=postgres"
-        inside(region, *AS_POSTGRES, BIN / "pg_basebackup", "-D", data, "-d", source, "-R", "-X", "stream", "-c", "fast", "--no-sync")
-        with open(data / "postgresql.conf", "a") as settings:
-            settings.write(f"unix_socket_directories = '{postgres.socket(region)}'\n")
+        postgres.on(region).clone(source, "--no-sync")
         postgres.off(region).unlink()

@@ -1,11 +1,11 @@
 """A standby beside the home region's primary: it takes over where the database is lost and its region is well."""
 
 from testbed.clusters.printshop.cluster import PLAN
-from testbed.hosts.network import inside
+from testbed.hosts.host import RegionHost
 from testbed.clients.orders import orders
 from testbed.clusters.printshop.plans import changed, with_planned_moves, with_promotion
-from testbed.clusters.printshop.postgres import AS_POSTGRES, BIN, PORT as PRIMARY_PORT, Postgres, looked_at
-from testbed.support.programs import DEADLINE
+from testbed.clusters.printshop.postgres import Postgres, looked_at
+from testbed.services.postgres import AS_POSTGRES, BIN, PORT as PRIMARY_PORT, StandaloneServer
 from testbed.hosts.regions import EAST, WEST, WITNESS
 
 PORT = 5433
@@ -57,9 +57,8 @@ class Spare:
 
     def __init__(self, world, postgres):
         self.postgres, data = postgres, postgres.directory / NAME
-        inside(EAST, *AS_POSTGRES, BIN / "pg_basebackup", "-D", data, "-d", postgres.place(EAST), "-R", "-X", "stream", "-c", "fast")
-        with open(data / "postgresql.conf", "a") as settings:
-            settings.write(f"port = {PORT}\n")
+        self.server = StandaloneServer(RegionHost(EAST), data, postgres.socket(EAST), PORT)
+        self.server.clone(postgres.place(EAST))
         world.cluster.units.add(NAME, EAST, [*AS_POSTGRES, BIN / "postgres", "-D", data])
         world.cluster.units.start(NAME)
         # Applications reach every server of the region under the same name, so the port is all that they need to be told.
@@ -78,9 +77,9 @@ class Spare:
     @property
     def place(self):
         """How clients on the server's host connect to it."""
-        return self.postgres.place(EAST).replace(f"port={PRIMARY_PORT}", f"port={PORT}")
+        return self.server.dsn
 
     def kept(self):
         """The numbers of the orders that it has."""
-        numbers = inside(EAST, "timeout", DEADLINE, BIN / "psql", "-XAtq", "-d", self.place, "-c", "SELECT number FROM orders")
+        numbers = self.server.sql("SELECT number FROM orders")
         return {int(number) for number in numbers.split()}

@@ -9,19 +9,21 @@ import time
 from pathlib import Path
 
 from testbed.clients import dns
-from testbed.clusters.systemd import DESK, EAST, Machine, Pager, build_network
-from testbed.suites.applications.cluster import Testbed, make_image, wait_for
+from testbed.clusters.systemd import DESK, EAST
+from testbed.hosts.systemd import Machine
+from testbed.suites.applications.cluster import ApplicationCluster, make_image, wait_for
 from testbed.suites.applications.load import Load, Write
-from testbed.suites.packages.cluster import boot
 from testbed.support.answer import DONE, expect
+from testbed.support.claims import prove
 from testbed.support.programs import Failure, Program, run
 
 SECONDS = {"h": 3600, "m": 60, "s": 1, "ms": 0.001}
 
 
 class Trial:
-    def __init__(self, testbed: Testbed) -> None:
-        self.testbed, self.desk, self.east, self.west = testbed, testbed.desk, testbed.east, testbed.west
+    def __init__(self, cluster: ApplicationCluster) -> None:
+        self.cluster, self.desk, self.home, self.away = cluster, cluster.desk, cluster.home, cluster.away
+        self.pager = cluster.pager
         self.loads: list[Load] = []
         #: The hosts to which each application was moved, in order, after its home.
         self.route: dict[Load, list[Machine]] = {}
@@ -29,11 +31,11 @@ class Trial:
     # The claims
 
     def the_commands_of_the_guide_guard_it(self) -> None:
-        self.testbed.start_applications()
-        self.testbed.guard()
-        self.loads = [Load(application, self.testbed.serving) for application in self.testbed.applications]
+        self.cluster.start_applications()
+        self.cluster.guard()
+        self.loads = [Load(application, self.cluster.serving) for application in self.cluster.applications]
         for load in self.loads:
-            self.arrive(load, self.east, 0)
+            self.arrive(load, self.home, 0)
         self.wait_until_ready()
         self.desk.type("holdfast check").must_be(DONE)
 
@@ -41,19 +43,19 @@ class Trial:
         for load in self.loads:
             began, name = self.begin(), load.application.name
             self.desk.type(f"holdfast drill run {name} there-and-back --reason trial").must_be(DONE)
-            self.arrive(load, self.west, began)
-            self.arrive(load, self.east, time.monotonic())
+            self.arrive(load, self.away, began)
+            self.arrive(load, self.home, time.monotonic())
             self.end_planned_move(load, began)
             drill = next(one for one in self.desk.type("holdfast drill list --output json").view if one["application"] == name)
             expect(drill["last"].get("outcome") == "succeeded", f"the drill has succeeded: {drill}")
 
     def a_partition_that_clients_cross_leaves_one_writer(self) -> None:
         began = self.begin()
-        self.testbed.partition()
+        self.cluster.partition()
         self.fail_over(self.loads, began)
         for load in self.loads:
-            expect(load.confirmed(self.east, began), "clients reach the old region: it confirms writes until its lease ends")
-        self.testbed.heal()
+            expect(load.confirmed(self.home, began), "clients reach the old region: it confirms writes until its lease ends")
+        self.cluster.heal()
 
     def a_failback_loses_nothing_and_pages_no_one(self) -> None:
         for load in self.loads:
@@ -62,29 +64,27 @@ class Trial:
         for load in self.loads:
             began = self.begin()
             self.desk.type(f"holdfast failback {load.application.name} --reason trial").must_be(DONE)
-            self.arrive(load, self.east, began)
+            self.arrive(load, self.home, began)
             self.end_planned_move(load, began)
 
     def a_power_cut_loses_no_more_than_announced(self) -> None:
-        began, hosts = self.begin(), [self.testbed.hosts[address] for address in EAST]
+        began, hosts = self.begin(), [self.cluster.host(address) for address in EAST]
         for host in hosts:
             host.power_off()
         self.fail_over(self.loads, began)
         for host in hosts:
-            boot(host)
+            host.boot()
 
     def the_death_of_the_application_alone_moves_it(self) -> None:
         began, load = self.begin(), self.loads[0]
-        self.east.run("systemctl", "stop", load.application.name)
+        self.home.run("systemctl", "stop", load.application.name)
         self.fail_over([load], began)
         self.expect_others_undisturbed(load, began)
 
     # What they are made of
 
-    @staticmethod
-    def begin() -> float:
-        Pager.titles.clear()
-        Pager.notes.clear()
+    def begin(self) -> float:
+        self.pager.messages.clear()
         return time.monotonic()
 
     def wait_until_ready(self) -> None:
@@ -98,7 +98,7 @@ class Trial:
 
     def end_planned_move(self, load: Load, began: float) -> None:
         self.wait_until_ready()
-        expect(not Pager.titles, f"no one is paged: {Pager.titles}")
+        expect(not self.pager.pages, f"no one is paged: {self.pager.pages}")
         expect(not (lost := self.lost(load)), f"no write is lost: {[one.key for one in lost]}")
         self.expect_others_undisturbed(load, began)
 
@@ -109,22 +109,22 @@ class Trial:
 
     def fail_over(self, loads: list[Load], began: float) -> None:
         for load in loads:
-            self.arrive(load, self.west, began)
-        expect(Pager.titles, "the on-call is paged")
+            self.arrive(load, self.away, began)
+        expect(self.pager.pages, "the on-call is paged")
         for load in loads:
-            name, served = load.application.name, load.confirmed(self.west, began)[0].answered
+            name, served = load.application.name, load.confirmed(self.away, began)[0].answered
             # Long enough for a second writer to show.
-            wait_for(f"{name} goes on", lambda load=load, since=served: len(load.confirmed(self.west, since)) >= 10)  # type: ignore[misc]
-            announced = next((note for note in Pager.notes if note.startswith(f"{name} moves to")), "")
+            wait_for(f"{name} goes on", lambda load=load, since=served: len(load.confirmed(self.away, since)) >= 10)  # type: ignore[misc]
+            notes = [one.title for one in self.pager.messages if one.severity != "page"]
+            announced = next((note for note in notes if note.startswith(f"{name} moves to")), "")
             self.expect_within(announced, lost := self.lost(load))
             load.written_off |= {one.key for one in lost}
             print(f"   served again after {served - began:.0f} s, and {len(lost)} writes lost: {announced}", flush=True)
 
-    @staticmethod
-    def expect_within(announced: str, lost: list[Write]) -> None:
+    def expect_within(self, announced: str, lost: list[Write]) -> None:
         figures = re.search(r"loses at most (\w+) of writes(?: \(\D*(\d+) transaction)?", announced)
         if not figures:
-            raise Failure(f"the loss is not announced: {announced or Pager.notes}")
+            raise Failure(f"the loss is not announced: {announced or self.pager.messages}")
         seconds = sum(int(number) * SECONDS[unit] for number, unit in re.findall(r"(\d+)(ms|h|m|s)", figures[1]))
         span = lost[-1].sent - lost[0].answered if lost else 0
         expect(span <= seconds, f"{span:.1f} s of writes are lost, no more than announced: {announced}")
@@ -133,15 +133,15 @@ class Trial:
     def lost(self, load: Load) -> list[Write]:
         """The confirmed writes that the active region lacks, and that no earlier failover has announced."""
         confirmed = [one for one in load.writes.copy() if one.is_confirmed and one.key not in load.written_off]
-        stored = set(self.testbed.sql(self.route[load][-1], load.application, load.application.query))
+        stored = set(self.cluster.sql(self.route[load][-1], load.application, load.application.query))
         return [one for one in confirmed if one.key not in stored]
 
     def rejoin(self, database: str) -> None:
         """Where the old primary has writes of its own, the refusal ends with the command that keeps them in a file."""
         def is_standby() -> bool:
-            answer = self.east.type(f"holdfast-agent database rejoin {database}")
+            answer = self.home.type(f"holdfast-agent database rejoin {database}")
             advice = (answer.text + answer.error).strip().splitlines()[-1].strip()
-            return answer.code == DONE or advice.startswith("holdfast-agent ") and self.east.type(advice).code == DONE
+            return answer.code == DONE or advice.startswith("holdfast-agent ") and self.home.type(advice).code == DONE
 
         wait_for(f"the old primary {database} is a standby", is_standby)
 
@@ -165,21 +165,16 @@ def main() -> int:
     for place in "/run", work:
         run("mount", "-t", "tmpfs", "tmpfs", place)
     make_image(work, binaries)
-    build_network()
-    trial = Trial(Testbed(work, *sys.argv[4:6]))
+    trial = Trial(ApplicationCluster(work, *sys.argv[4:6]))
     try:
-        for claim in CLAIMS:
-            began = time.monotonic()
-            claim(trial)
-            trial.expect_one_writer()
-            print(f"ok {time.monotonic() - began:6.1f} s  {claim.__name__.replace('_', ' ')}", flush=True)
+        prove(trial, CLAIMS, trial.expect_one_writer)
         return 0
     except Failure as failure:
         print(f"deploy/applications: {failure}", file=sys.stderr)
-        trial.testbed.keep_logs(logs)
+        trial.cluster.keep_logs(logs)
         return 1
     finally:
-        trial.testbed.close()
+        trial.cluster.close()
         Program.end_all()
 
 

@@ -6,7 +6,7 @@ import time
 from dataclasses import dataclass
 from itertools import count
 
-from testbed.clusters.systemd import Machine
+from testbed.hosts.systemd import Machine
 from testbed.suites.applications.products import Application
 
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from http.cookies import SimpleCookie
 from urllib.parse import urlencode
 
-from testbed.clusters.systemd import Machine
+from testbed.hosts.systemd import Machine
 from testbed.paths import BUILD
 from testbed.support.answer import expect
 
@@ -79,7 +79,7 @@ class Application(ABC):
     def write_unit(self, host: Machine, *lines: str) -> None:
         host.run("useradd", "--system", "--create-home", self.name)
         unit = ["[Service]", f"User={self.name}", *lines, "Restart=always", "RestartSec=5s", "[Install]", "WantedBy=multi-user.target"]
-        host.write(f"etc/systemd/system/{self.name}.service", "\n".join([*unit, ""]))
+        host.write(f"/etc/systemd/system/{self.name}.service", "\n".join([*unit, ""]))
 
 
 class Gitea(Application):
@@ -93,7 +93,7 @@ class Gitea(Application):
     def install(self, host: Machine) -> None:
         shutil.copy(self.PROGRAM, host.root / "usr/local/bin")
         self.write_unit(host, "ExecStart=/usr/local/bin/gitea web --config /etc/gitea/app.ini")
-        host.write("etc/gitea/app.ini", f"""RUN_USER = gitea
+        host.write("/etc/gitea/app.ini", f"""RUN_USER = gitea
 WORK_PATH = /home/gitea
 [server]
 OFFLINE_MODE = true
@@ -164,9 +164,9 @@ urlpatterns = [path("admin/", admin.site.urls), path("pages/", include("django.c
     def install(self, host: Machine) -> None:
         shutil.copytree(INSTALLED / "django/lib/application", host.root / "opt/django")
         settings = self.SETTINGS.format(password=PASSWORD, host=self.database.host, port=self.database.port)
-        host.write("opt/django/settings.py", settings)
-        host.write("opt/django/urls.py", self.URLS)
-        host.write("opt/django/templates/flatpages/default.html", "{{ flatpage.content }}")
+        host.write("/opt/django/settings.py", settings)
+        host.write("/opt/django/urls.py", self.URLS)
+        host.write("/opt/django/templates/flatpages/default.html", "{{ flatpage.content }}")
         self.write_unit(host, "WorkingDirectory=/opt/django", "Environment=DJANGO_SETTINGS_MODULE=settings",
                         'ExecStart=python3 -m gunicorn -b :8000 --threads 4 -t 120 "django.core.wsgi:get_wsgi_application()"')
         host.run("chown", "-R", "django", "/opt/django")

@@ -4,7 +4,7 @@ import re
 import time
 from datetime import UTC, datetime
 
-from testbed.services.pager import orders
+from testbed.clients.writes import writes
 from testbed.suites.incidents.runner import CAN, CANNOT, MAYBE, Night
 from testbed.suites.variants.rules import hold
 from testbed.support.answer import REFUSED
@@ -14,9 +14,9 @@ DEPLOY = "#!/bin/sh\nls /srv/templates.tar\n"
 
 def a_hook_fails_in_a_failover(night: Night) -> None:
     night.draft()
-    night.company.add_hook("deploy", DEPLOY)
+    night.cluster.add_hook("deploy", DEPLOY)
     night.begin()
-    night.lose(night.company.east)
+    night.lose(night.cluster.east)
     night.expect_page(CANNOT, "deploy needs a person", night.away.known, "templates.tar", "skip: ")
     night.expect_status(CANNOT, night.away.known, "templates.tar", command="holdfast executions retry")
     night.away.write("/srv/templates.tar", "")
@@ -36,16 +36,16 @@ def the_regions_cannot_see_each_other(night: Night) -> None:
 
 def a_region_dies_with_orders_of_its_own(night: Night) -> None:
     night.draft()
-    night.company.plan["objectives"]["rpo"] = "15s"
+    night.cluster.plan["objectives"]["rpo"] = "15s"
     night.begin()
     night.cut_link()
     cut = time.monotonic()
-    night.company.wait("the loss to be too large", lambda: "would lose" in night.company.holdfast("ready", is_noted=False).text)
-    night.lose(night.company.east)
+    night.cluster.wait("the loss to be too large", lambda: "would lose" in night.cluster.holdfast("ready", is_noted=False).text)
+    night.lose(night.cluster.east)
     night.expect_page(CANNOT, "failover held", "nothing is lost", "transactions", "--accept-loss")
     night.expect_status(CANNOT, "held", "transactions", command="holdfast failover shop --accept-loss")
     counted = int(re.findall(r"(\d+) or more transactions", night.status)[0])
-    lone = sum(one.outcome == "taken" and one.asked > cut for one in orders(night.home))
+    lone = sum(one.is_taken and one.asked > cut for one in writes(night.home))
     hold(5, lone / 2 < counted < lone * 2, f"{lone} orders are only in the lost region, and status says {counted}")
     night.read.append(f"{lone} orders are only in the lost region")
     night.type_last_line()
@@ -54,10 +54,10 @@ def a_region_dies_with_orders_of_its_own(night: Night) -> None:
 
 def the_old_region_comes_back(night: Night) -> None:
     night.begin()
-    night.lose(night.company.east)
+    night.lose(night.cluster.east)
     night.expect_served(night.away)
-    night.company.east.join()
-    for host in night.company.east.hosts:
+    night.cluster.east.join()
+    for host in night.cluster.east.hosts:
         host.boot()
     night.began = time.monotonic()
     night.expect_status(CAN, "could not fail over", "not a standby", command="holdfast-agent database rejoin")
@@ -67,8 +67,8 @@ def the_old_region_comes_back(night: Night) -> None:
 
 def a_colleague_has_frozen_everything(night: Night) -> None:
     night.begin()
-    night.company.holdfast("freeze --reason 'network maintenance'")
-    night.lose(night.company.east)
+    night.cluster.holdfast("freeze --reason 'network maintenance'")
+    night.lose(night.cluster.east)
     night.expect_page(CANNOT, "ada has frozen it: network maintenance", "holdfast unfreeze")
     night.expect_status(CANNOT, "held", "network maintenance", command="holdfast unfreeze")
     night.type_last_line()
@@ -77,12 +77,12 @@ def a_colleague_has_frozen_everything(night: Night) -> None:
 
 def the_dns_key_was_exchanged(night: Night) -> None:
     night.begin()
-    night.company.names.make_key()
-    night.company.names.host.do("systemctl reload named")
+    night.cluster.names.make_key()
+    night.cluster.names.host.do("systemctl reload named")
     night.expect_page(CAN, "BADSIG")
     night.expect_status(CAN, "could not fail over", "BADSIG")
     night.type_last_line()
-    night.company.copy_dns_key()
+    night.cluster.copy_dns_key()
     night.expect_well()
 
 
@@ -96,10 +96,10 @@ def only_the_database_is_dead(night: Night) -> None:
 
 
 def the_disk_of_the_standby_is_full(night: Night) -> None:
-    night.company.install_hosts()
+    night.cluster.install_hosts()
     night.away.add_disk("/var/lib/postgresql", 200, "postgres")
     night.day.make_servers()
-    night.company.draft_files()
+    night.cluster.draft_files()
     night.begin()
     night.away.fill("/var/lib/postgresql")
     night.servers.sql(night.home, "CREATE TABLE large AS SELECT generate_series(1, 1000000)")
@@ -112,7 +112,7 @@ def the_disk_of_the_standby_is_full(night: Night) -> None:
 
 def the_clock_of_the_controller_is_an_hour_ahead(night: Night) -> None:
     night.begin()
-    controller = night.company.controller
+    controller = night.cluster.controller
     controller.set_clock("holdfast-controller", 3600)
     controller.do("systemctl restart holdfast-controller")
     night.expect_page("Customers", "clock")
@@ -124,30 +124,30 @@ def the_clock_of_the_controller_is_an_hour_ahead(night: Night) -> None:
 
 def the_certificate_of_an_agent_has_expired(night: Night) -> None:
     night.begin()
-    company = night.company
-    company.desk.write("/srv/clock.so", "")
-    company.controller.set_clock("holdfast-controller", 0)
-    company.desk.file("/srv/clock.so").write_bytes(company.controller.file("/etc/clock.so").read_bytes())
-    company.desk.set_variables(LD_PRELOAD="/srv/clock.so", CLOCK_AHEAD=str(-2 * 86400))
-    company.renew_certificate(night.home, days=1)
-    company.desk.set_variables(LD_PRELOAD="")
+    cluster = night.cluster
+    cluster.desk.write("/srv/clock.so", "")
+    cluster.controller.set_clock("holdfast-controller", 0)
+    cluster.desk.file("/srv/clock.so").write_bytes(cluster.controller.file("/etc/clock.so").read_bytes())
+    cluster.desk.set_variables(LD_PRELOAD="/srv/clock.so", CLOCK_AHEAD=str(-2 * 86400))
+    cluster.renew_certificate(night.home, days=1)
+    cluster.desk.set_variables(LD_PRELOAD="")
     night.home.do("systemctl restart holdfast-agent")
     night.expect_page("Customers", "expired", night.home.known, "--renew")
     night.expect_status("Customers", "expired", command="holdfast pki issue agent")
     night.type_last_line(directory="acme")
     for end in "crt", "key":
-        issued = f"/srv/acme/pki/issued/agent-{company.east.name}-{night.home.known}.{end}"
-        night.home.write(f"/etc/holdfast/agent.{end}", company.desk.read(issued))
+        issued = f"/srv/acme/pki/issued/agent-{cluster.east.name}-{night.home.known}.{end}"
+        night.home.write(f"/etc/holdfast/agent.{end}", cluster.desk.read(issued))
     night.home.do("systemctl reload holdfast-agent")
     night.expect_served(night.home)
 
 
 def the_only_controller_dies(night: Night) -> None:
     night.begin()
-    night.company.controller.do("kill -KILL $(cat /run/holdfast-controller.pid)")
-    night.company.wait("the fences to close", lambda: night.company.customer.last[1] < time.monotonic() - 2)
+    night.cluster.controller.do("kill -KILL $(cat /run/holdfast-controller.pid)")
+    night.cluster.wait("the fences to close", lambda: night.cluster.customer.last[1] < time.monotonic() - 2)
     night.expect_status(MAYBE, "no controller answers", "fences close", command="systemctl start holdfast-controller")
-    night.type_last_line(night.company.controller)
+    night.type_last_line(night.cluster.controller)
     night.expect_served(night.home)
 
 
@@ -162,13 +162,13 @@ def a_bad_release_answers_with_errors(night: Night) -> None:
 
 def an_old_plan_is_applied_during_an_outage(night: Night) -> None:
     night.begin()
-    company = night.company
-    company.holdfast("freeze --reason 'network maintenance'")
-    night.lose(company.east)
+    cluster = night.cluster
+    cluster.holdfast("freeze --reason 'network maintenance'")
+    night.lose(cluster.east)
     night.expect_page(CANNOT, "failover held")
-    runbook = company.plan["scenarios"]["region-failure"]["runbook"]
+    runbook = cluster.plan["scenarios"]["region-failure"]["runbook"]
     del runbook[0], runbook[0]["needs"]
-    refusal = company.apply_plan().must_be(REFUSED, "no longer promotes the database main", "--override during-outage")
+    refusal = cluster.apply_plan().must_be(REFUSED, "no longer promotes the database main", "--override during-outage")
     night.note("plan apply", time.monotonic(), refusal.error)
     night.expect_status(CANNOT, "held", command="holdfast unfreeze")
     night.type_last_line()
@@ -177,9 +177,9 @@ def an_old_plan_is_applied_during_an_outage(night: Night) -> None:
 
 def the_plan_asks_before_it_moves(night: Night) -> None:
     night.draft()
-    night.company.plan["scenarios"]["region-failure"]["mode"] = "approval"
+    night.cluster.plan["scenarios"]["region-failure"]["mode"] = "approval"
     night.begin()
-    night.lose(night.company.east)
+    night.lose(night.cluster.east)
     night.expect_page(CANNOT, "no: nothing is lost", "yes: go on in us-west-2")
     night.expect_status(CANNOT, "waits for your answer", command="holdfast approve")
     night.type_last_line()
@@ -198,15 +198,15 @@ def the_password_for_replication_has_expired(night: Night) -> None:
 
 
 def the_certificate_for_replication_has_expired(night: Night) -> None:
-    company, servers = night.company, night.servers
-    company.install_hosts()
-    company.create_servers()
-    servers.use_certificate(valid := company.make_certificate())
-    servers.start_primary()
-    servers.copy()
-    company.draft_files()
+    cluster, servers = night.cluster, night.servers
+    cluster.install_hosts()
+    cluster.create_servers()
+    servers.use_certificate(valid := cluster.make_certificate())
+    cluster.start_primary()
+    servers.start_standby()
+    cluster.draft_files()
     night.begin()
-    servers.use_certificate(company.make_certificate(clock="faketime -f -40d"))
+    servers.use_certificate(cluster.make_certificate(clock="faketime -f -40d"))
     servers.sql(night.home, "SELECT pg_reload_conf(), pg_terminate_backend(pid) FROM pg_stat_replication")
     night.expect_page(CAN, "gets no writes", "certificate verify failed")
     night.expect_status(CAN, "gets no writes", "certificate verify failed")
@@ -227,9 +227,9 @@ def the_slot_of_the_standby_is_gone(night: Night) -> None:
 
 def the_standby_region_dies(night: Night) -> None:
     night.draft()
-    night.company.plan["objectives"]["rpo"] = "15s"
+    night.cluster.plan["objectives"]["rpo"] = "15s"
     night.begin()
-    night.lose(night.company.west)
+    night.lose(night.cluster.west)
     night.expect_status(CAN, "could not fail over", "us-west-2 is failed")
     night.type_last_line()
     night.expect_page(CAN, "the standby: us-west-2 has failed")
@@ -237,11 +237,11 @@ def the_standby_region_dies(night: Night) -> None:
 
 def a_failover_was_aborted(night: Night) -> None:
     night.draft()
-    night.company.add_hook("deploy", DEPLOY)
+    night.cluster.add_hook("deploy", DEPLOY)
     night.begin()
-    night.lose(night.company.east)
+    night.lose(night.cluster.east)
     night.expect_status(CANNOT, "abort: ", command="holdfast executions retry")
-    night.company.holdfast("executions abort shop-1 --reason 'a slip'")
+    night.cluster.holdfast("executions abort shop-1 --reason 'a slip'")
     night.expect_page(CANNOT, "aborted", "--to us-west-2")
     night.expect_status(CANNOT, "not finished", command="holdfast failover shop --to us-west-2")
     night.away.write("/srv/templates.tar", "")

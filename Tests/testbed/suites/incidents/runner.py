@@ -7,8 +7,10 @@ import importlib
 import re
 import time
 
-from testbed.clusters.namespace import Company, side_by_side
-from testbed.hosts.namespace import Host, Site
+from testbed.clusters.base import side_by_side
+from testbed.clusters.namespace import NamespaceCluster
+from testbed.hosts.namespace import NamespaceHost
+from testbed.hosts.sites import Site
 from testbed.suites.variants import rules
 from testbed.suites.variants.lifecycle import Day, main
 from testbed.suites.variants.rules import by_rule, hold
@@ -19,9 +21,9 @@ CAN, MAYBE, CANNOT = "Customers can use", "Customers may be without", "Customers
 
 
 class Night:
-    def __init__(self, company: Company) -> None:
-        self.company, self.servers = company, company.servers
-        self.day = Day(company, [])
+    def __init__(self, cluster: NamespaceCluster) -> None:
+        self.cluster, self.servers = cluster, cluster.servers
+        self.day = Day(cluster, [])
         self.home, self.away = self.servers.hosts
         self.began = 0.0
         #: What the person has read, and when.
@@ -32,17 +34,17 @@ class Night:
 
     def draft(self) -> None:
         """Until the files are drafted; a trouble may change them before it calls `begin`."""
-        self.company.install_hosts()
+        self.cluster.install_hosts()
         self.day.make_servers()
-        self.company.draft_files()
+        self.cluster.draft_files()
 
     def begin(self) -> None:
         """Until all is well."""
-        if not self.company.plan:
+        if not self.cluster.plan:
             self.draft()
-        self.company.start()
+        self.cluster.start()
         self.day.daylight.begin()
-        self.company.customer.start()
+        self.cluster.customer.start()
         self.day.daylight.expect_ready(2)
         self.day.wait_for_customer(0)
         self.expect_status(CAN, "all is well")
@@ -50,10 +52,10 @@ class Night:
 
     # Faults that several troubles have
 
-    def lose(self, region: Site) -> None:
+    def lose(self, region: Site[NamespaceHost]) -> None:
         self.began = time.monotonic()
         region.cut("drop")
-        side_by_side(Host.power_off, region.hosts)
+        side_by_side(NamespaceHost.power_off, region.hosts)
 
     def cut_link(self) -> None:
         """Between the two regions that serve; all others reach both."""
@@ -67,21 +69,21 @@ class Night:
     # What the person does
 
     def expect_page(self, first: str, *words: str) -> None:
-        pager = self.company.pager
+        pager = self.cluster.pager
         with by_rule(5):
-            page = self.company.wait(f"a page with {words}", lambda: next(
+            page = self.cluster.wait(f"a page with {words}", lambda: next(
                 (one for one in pager.pages if all(word in one.text for word in words)), None))
         self.note("page", page.at, page.text)
         hold(5, page.title.startswith(first), f"a page does not begin with `{first}`: {page.text}")
 
     def expect_status(self, first: str, *words: str, command: str = "holdfast") -> None:
         def look() -> bool:
-            self.status = self.company.holdfast("status", is_noted=False).text.strip()
+            self.status = self.cluster.holdfast("status", is_noted=False).text.strip()
             beginning, last = self.status.partition("\n\n")[0], self.status.rpartition("\n")[2]
             return beginning.startswith(first) and all(word in beginning for word in words) and last.startswith(command)
 
         try:
-            self.company.wait(f"status to begin with `{first}`, name {words} and end with `{command}`", look)
+            self.cluster.wait(f"status to begin with `{first}`, name {words} and end with `{command}`", look)
         except Failure as failure:
             raise rules.Broken(5, f"{failure}:\n{self.status}") from failure
         said = time.monotonic()
@@ -91,22 +93,22 @@ class Night:
 
     def expect_truth(self, first: str, said: float) -> None:
         """The customer orders five times a second."""
-        customer = self.company.customer
+        customer = self.cluster.customer
         if first == CAN:
             with by_rule(5):
-                self.company.wait("the customer to be served, as status says", lambda: customer.last[1] > said)
+                self.cluster.wait("the customer to be served, as status says", lambda: customer.last[1] > said)
         if first == CANNOT:
             hold(5, customer.last[1] < said - 1, "status says that customers cannot order, and one has just done it")
 
     def note(self, what: str, when: float, text: str) -> None:
         self.read += [f"{what}, after {when - self.began:.0f} s:", *(f"    {line}" for line in text.splitlines())]
-        self.company.diary.note(text)
+        self.cluster.diary.note(text)
 
-    def type_last_line(self, host: Host | None = None, directory: str = ".") -> Answer:
+    def type_last_line(self, host: NamespaceHost | None = None, directory: str = ".") -> Answer:
         """At the desk, or on the host that the line before it names."""
         command = self.status.rpartition("\n")[2]
         with by_rule(5):
-            answer = (host or self.company.desk).type(f"cd {directory} && {command}")
+            answer = (host or self.cluster.desk).type(f"cd {directory} && {command}")
             # A rejoin first says what only this server has, and ends with the command that keeps it.
             if answer.code == REFUSED and "rejoin" in command and host:
                 answer = host.type(answer.text.splitlines()[-1])
@@ -114,8 +116,8 @@ class Night:
 
     # The morning
 
-    def expect_served(self, host: Host) -> None:
-        self.company.active, typed = host, time.monotonic()
+    def expect_served(self, host: NamespaceHost) -> None:
+        self.cluster.active, typed = host, time.monotonic()
         with by_rule(5):
             self.day.wait_for_customer(typed)
         self.read.append(f"customers are served in {host.site.name} {time.monotonic() - typed:.0f} s later")
@@ -127,14 +129,14 @@ class Night:
         self.expect_status(CAN, "all is well")
 
     def expect_whole_pages(self) -> None:
-        for page in self.company.pager.pages:
+        for page in self.cluster.pager.pages:
             hold(5, page.title.startswith((CAN, MAYBE, CANNOT)), f"a page does not say whether customers are served: {page.text}")
             hold(5, re.fullmatch(r"(holdfast|systemctl)[^…]+", page.details[-1]), f"a page does not end with a whole command: {page.text}")
         self.day.read_pages()
 
 
-def live(company: Company, names: list[str]) -> dict[str, str]:
-    night = Night(company)
+def live(cluster: NamespaceCluster, names: list[str]) -> dict[str, str]:
+    night = Night(cluster)
     getattr(importlib.import_module("testbed.suites.incidents.catalog"), names[0])(night)
     night.expect_whole_pages()
     return {"read": "\n".join(night.read)}

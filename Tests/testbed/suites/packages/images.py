@@ -11,8 +11,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from testbed.hosts.systemd import wait_for
+from testbed.hosts.host import overlay
 from testbed.support.answer import expect
+from testbed.support.claims import prove, wait_for
 from testbed.support.programs import Failure, run
 
 CONTROLLER, ACTIVE, STANDBY, OPERATOR = "10.3.0.5", "10.1.0.5", "10.2.0.5", "10.9.0.5"
@@ -231,13 +232,11 @@ def keep_to(work: Path) -> None:
     if os.path.ismount("/sys/fs/cgroup/unified"):
         run("umount", "/sys/fs/cgroup/unified")
     # podman's cache has a fixed place in /var/lib.
-    layers = [work / name for name in ("upper", "work", "tmp")]
-    for layer in layers:
-        layer.mkdir(parents=True)
-    run("mount", "-t", "overlay", "-o", f"lowerdir=/var/lib,upperdir={layers[0]},workdir={layers[1]}", "overlay", "/var/lib")
+    overlay("/var/lib", work, "/var/lib")
+    (work / "tmp").mkdir()
     (work / "containers.conf").write_text(ENGINE)
     (work / "storage.conf").write_text(STORAGE.format(work / "storage"))
-    os.environ.update(CONTAINERS_CONF=f"{work}/containers.conf", CONTAINERS_STORAGE_CONF=f"{work}/storage.conf", TMPDIR=str(layers[2]))
+    os.environ.update(CONTAINERS_CONF=f"{work}/containers.conf", CONTAINERS_STORAGE_CONF=f"{work}/storage.conf", TMPDIR=f"{work}/tmp")
 
 
 def main() -> int:
@@ -248,16 +247,13 @@ def main() -> int:
     ]
     keep_to(work)
     machines = Machines(work, packages, base)
-    for claim in claims:
-        began = time.monotonic()
-        try:
-            claim(machines)
-        except Failure as failure:
-            print(f"deploy/package.d/test: {failure}", file=sys.stderr)
-            for name in run("podman", "ps", "--all", "--format", "{{.Names}}").split():
-                print(f"== {name}\n" + run("sh", "-c", 'podman logs --tail 15 "$0" 2>&1', name), file=sys.stderr)
-            return 1
-        print(f"ok {time.monotonic() - began:6.1f} s  {claim.__name__.replace('_', ' ')}", flush=True)
+    try:
+        prove(machines, claims)
+    except Failure as failure:
+        print(f"deploy/package.d/test: {failure}", file=sys.stderr)
+        for name in run("podman", "ps", "--all", "--format", "{{.Names}}").split():
+            print(f"== {name}\n" + run("sh", "-c", 'podman logs --tail 15 "$0" 2>&1', name), file=sys.stderr)
+        return 1
     return 0
 
 

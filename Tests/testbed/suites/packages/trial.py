@@ -13,12 +13,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from threading import Event
 
-from testbed.hosts.systemd import Host, wait_for
+from testbed.hosts.host import PROGRAMS, overlay
+from testbed.hosts.systemd import SystemdHost
 from testbed.paths import DEPLOY, ROOT, TESTBED
 from testbed.support.answer import expect
+from testbed.support.claims import prove, wait_for
 from testbed.support.programs import Failure, Program, run
 
-PACKAGES = ["holdfast", "holdfast-agent", "holdfast-controller"]
 SERVICES = ["holdfast-agent", "holdfast-controller"]
 # In seconds.
 LEASE = 15
@@ -61,15 +62,15 @@ checks:
 """
 
 
-def installs_without_swift(host: Host) -> None:
+def installs_without_swift(host: SystemdHost) -> None:
     host.apt("update")
     install(host, "old")
     expect(not host.run("find", "/usr", "/opt", "-name", "libswift*"), "there is no Swift")
-    for program in PACKAGES:
+    for program in PROGRAMS:
         expect("(" in host.run(program, "--version"), f"{program} --version says its commit")
 
 
-def fails_over_in_the_demo(host: Host) -> None:
+def fails_over_in_the_demo(host: SystemdHost) -> None:
     for folder in DEPLOY, TESTBED:
         place = host.root / "opt/holdfast" / folder.relative_to(ROOT)
         place.mkdir(parents=True)
@@ -78,7 +79,7 @@ def fails_over_in_the_demo(host: Host) -> None:
     expect(facts["ok"], f"the demo goes as it must: {facts['checks']}")
 
 
-def runs_under_systemd(host: Host) -> None:
+def runs_under_systemd(host: SystemdHost) -> None:
     """A controller and an agent, configured as in their examples, until the application may write."""
     host.run("sh", "-ec", CABLE)
     host.run("holdfast", "pki", "init", "--cluster", "acme", "--dir", "/root/pki")
@@ -88,11 +89,11 @@ def runs_under_systemd(host: Host) -> None:
     issue(host, "controller", "holdfast", "controller", "c1", "--ip", HERE)
     issue(host, "ada", "root", "operator", "ada")
     for name in "agent", "controller":
-        example = host.read(f"usr/share/doc/holdfast-{name}/examples/{name}.yaml")
-        host.write(f"etc/holdfast/{name}.yaml", example.replace("controller.acme.example", HERE))
-    host.write("etc/holdfast/west.yaml", WEST)
-    host.write("root/.config/holdfast/config.yaml", OPERATOR)
-    host.write("root/plan.yaml", PLAN)
+        example = host.read(f"/usr/share/doc/holdfast-{name}/examples/{name}.yaml")
+        host.write(f"/etc/holdfast/{name}.yaml", example.replace("controller.acme.example", HERE))
+    host.write("/etc/holdfast/west.yaml", WEST)
+    host.write("/root/.config/holdfast/config.yaml", OPERATOR)
+    host.write("/root/plan.yaml", PLAN)
 
     host.run("systemctl", "enable", "--now", "holdfast-controller")
     host.run("systemctl", "enable", "--now", "holdfast-boot-fence", "holdfast-agent")
@@ -102,29 +103,29 @@ def runs_under_systemd(host: Host) -> None:
     wait_for("the fence to open", lambda: is_open(host))
     for program in "holdfast-agent", "holdfast-controller":
         host.run(program, "--check")
-    threads = host.run("sh", "-c", f"cat /proc/{host.process('holdfast-agent')}/task/*/stat || true").splitlines()
+    threads = host.run("sh", "-c", f"cat /proc/{host.main_process('holdfast-agent')}/task/*/stat || true").splitlines()
     nice = {fields[1]: fields[18] for fields in map(str.split, threads)}
     expect(nice.get("(hf-lease)") == nice.get("(hf-fence)") == "-20", f"the threads that renew the fence have priority: {nice}")
 
 
-def survives_a_killed_agent(host: Host) -> None:
+def survives_a_killed_agent(host: SystemdHost) -> None:
     """systemd starts it again before its lease ends."""
-    killed = host.process("holdfast-agent")
+    killed = host.main_process("holdfast-agent")
     stays_open(host, lambda: host.run("systemctl", "kill", "--signal=KILL", "--kill-whom=main", "holdfast-agent"))
-    wait_for("another agent", lambda: host.state("holdfast-agent") == "active" and host.process("holdfast-agent") != killed)
+    wait_for("another agent", lambda: host.state("holdfast-agent") == "active" and host.main_process("holdfast-agent") != killed)
 
 
-def upgrades_unnoticed(host: Host) -> None:
+def upgrades_unnoticed(host: SystemdHost) -> None:
     """Every service runs the new program, and the application could write all the time."""
-    before = {service: host.process(service) for service in SERVICES}
+    before = {service: host.main_process(service) for service in SERVICES}
     stays_open(host, lambda: install(host, "new"))
     for service in SERVICES:
-        expect(host.state(service) == "active" and host.process(service) != before[service], f"{service} was restarted")
+        expect(host.state(service) == "active" and host.main_process(service) != before[service], f"{service} was restarted")
     wait_for("both agents", lambda: are_connected(host))
 
 
-def leaves_its_data_when_removed(host: Host) -> None:
-    host.apt("remove", *PACKAGES)
+def leaves_its_data_when_removed(host: SystemdHost) -> None:
+    host.apt("remove", *PROGRAMS)
     for service in SERVICES:
         expect(host.state(service) == "inactive", f"{service} has stopped")
     expect(not is_open(host), "the fence is closed")
@@ -132,7 +133,7 @@ def leaves_its_data_when_removed(host: Host) -> None:
         expect((host.root / path).exists(), f"/{path} is left")
 
 
-def leaves_nothing_when_purged(host: Host) -> None:
+def leaves_nothing_when_purged(host: SystemdHost) -> None:
     host.run("systemctl", "stop", "west")
     host.run("sh", "-ec", "rm -r /etc/holdfast/west.* /etc/holdfast/ada.* /var/lib/holdfast/west /run/holdfast/west")
     host.apt("purge", *SERVICES)
@@ -140,28 +141,28 @@ def leaves_nothing_when_purged(host: Host) -> None:
     expect(not left, f"nothing is left: {left}")
 
 
-def install(host: Host, packages: str) -> None:
+def install(host: SystemdHost, packages: str) -> None:
     host.apt("install", *(f"/srv/{packages}/{file.name}" for file in (host.work / packages).glob("*.deb")))
 
 
-def issue(host: Host, name: str, user: str, *holder: str) -> None:
+def issue(host: SystemdHost, name: str, user: str, *holder: str) -> None:
     """A certificate and its key, which only that user can read, under the names of the examples."""
     made = json.loads(host.run("holdfast", "pki", "issue", *holder, "--dir", "/root/pki", "--output", "json"))
     for part, ending in ("certificate", "crt"), ("key", "key"):
         host.run("install", "-o", user, "-m", "600", made[part], f"/etc/holdfast/{name}.{ending}")
 
 
-def are_connected(host: Host) -> bool:
+def are_connected(host: SystemdHost) -> bool:
     agents = json.loads(host.run("holdfast", "agents", "--output", "json"))
     return [one["isConnected"] for one in agents] == [True, True]
 
 
-def is_open(host: Host) -> bool:
+def is_open(host: SystemdHost) -> bool:
     """Whether the kernel's set holds the permission to write."""
     return "elements" in host.run("nft", "list", "set", "inet", "holdfast_shop", "lease")
 
 
-def stays_open(host: Host, act: Callable[[], object]) -> None:
+def stays_open(host: SystemdHost, act: Callable[[], object]) -> None:
     """The fence while something is done, and until a lease of before would have ended."""
     is_over = Event()
 
@@ -183,49 +184,34 @@ def stays_open(host: Host, act: Callable[[], object]) -> None:
         expect(not closed.result(), f"the fence stays open, but was closed after {closed.result()[:3]} s")
 
 
-def prove(host: Host, *claims: Callable[[Host], None]) -> None:
-    for claim in claims:
-        began = time.monotonic()
-        claim(host)
-        print(f"ok {time.monotonic() - began:6.1f} s  {claim.__name__.replace('_', ' ')}", flush=True)
-
-
-def use_packages(host: Host) -> None:
+def use_packages(host: SystemdHost) -> None:
     """Installed before systemd runs there, as in an image, and upgraded and removed under it."""
     run("mount", "--bind", host.root, host.root)
     for kind, place in ("proc", "proc"), ("sysfs", "sys"), ("devtmpfs", "dev"):
         run("mount", "-t", kind, kind, host.root / place)
     run("mount", "--bind", host.work, host.root / "srv")
     shutil.copy("/etc/resolv.conf", host.root / "etc")
-    prove(host, installs_without_swift, fails_over_in_the_demo)
+    prove(host, [installs_without_swift, fails_over_in_the_demo])
     run("umount", "--recursive", host.root)
-    host.boot("multi-user.target")
-    prove(host, runs_under_systemd, survives_a_killed_agent, upgrades_unnoticed, leaves_its_data_when_removed, leaves_nothing_when_purged)
+    host.boot_into("multi-user.target")
+    prove(host, [runs_under_systemd, survives_a_killed_agent, upgrades_unnoticed, leaves_its_data_when_removed, leaves_nothing_when_purged])
 
 
-def use_programs(host: Host, binaries: Path) -> None:
+def use_programs(host: SystemdHost, binaries: Path) -> None:
     """Nothing that is written there reaches this machine's system."""
-    layers = [host.work / name for name in ("upper", "work", "host")]
-    for layer in layers:
-        layer.mkdir()
-    run("mount", "-t", "overlay", "-o", f"lowerdir=/,upperdir={layers[0]},workdir={layers[1]}", "overlay", host.root)
+    overlay("/", host.work, host.root)
     # The copy begins without what Holdfast has left on this machine.
     shutil.rmtree(host.root / "var/lib/holdfast", ignore_errors=True)
-    for program in PACKAGES:
+    for program in PROGRAMS:
         shutil.copy(binaries / program, host.root / "usr/bin")
-    shutil.copy(DEPLOY / "package.d/holdfast-controller/holdfast-etcd", host.root / "usr/bin")
-    for unit in (DEPLOY / "systemd").glob("*.service"):
-        shutil.copy(unit, host.root / "usr/lib/systemd/system")
-    for example in (DEPLOY / "package.d").glob("holdfast-*/*.yaml"):
-        host.write(f"usr/share/doc/{example.parent.name}/examples/{example.name}", example.read_text())
-    host.write("usr/lib/sysusers.d/holdfast-controller.conf", (DEPLOY / "package.d/holdfast-controller/sysusers").read_text())
+    host.install_units()
     # Without the services of this machine. systemd makes the user.
-    host.boot("basic.target")
-    prove(host, runs_under_systemd)
+    host.boot_into("basic.target")
+    prove(host, [runs_under_systemd])
 
 
 def main() -> int:
-    host = Host(Path(sys.argv[1]))
+    host = SystemdHost(Path(sys.argv[1]))
     # What systemd-nspawn keeps there is gone with this process.
     run("mount", "-t", "tmpfs", "tmpfs", "/run")
     try:

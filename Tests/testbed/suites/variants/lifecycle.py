@@ -13,9 +13,11 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from testbed.clusters.namespace import Company, side_by_side
-from testbed.hosts.namespace import Diary, Host
-from testbed.services.pager import orders
+from testbed.clients.writes import writes
+from testbed.clusters.base import side_by_side
+from testbed.clusters.namespace import NamespaceCluster
+from testbed.hosts.host import Diary
+from testbed.hosts.namespace import NamespaceHost
 from testbed.services.postgres import Unavailable
 from testbed.suites.variants import rules
 from testbed.suites.variants.preflight import Daylight
@@ -33,12 +35,12 @@ SETTINGS = """SELECT name || ' = ' || setting FROM pg_settings WHERE source = 'c
 
 
 class Day:
-    def __init__(self, company: Company, names: list[str]) -> None:
-        self.company, self.servers = company, company.servers
+    def __init__(self, cluster: NamespaceCluster, names: list[str]) -> None:
+        self.cluster, self.servers = cluster, cluster.servers
         self.habits = [known()[name] for name in names]
-        self.daylight = Daylight(company, self.habits)
+        self.daylight = Daylight(cluster, self.habits)
         #: Who was to serve, from when on.
-        self.turns: list[tuple[Host, float]] = [(self.servers.home, 0.0)]
+        self.turns: list[tuple[NamespaceHost, float]] = [(self.servers.home, 0.0)]
         self.outage = (math.inf, math.inf)
         self.pages_read = 0
 
@@ -48,7 +50,7 @@ class Day:
             self.daylight.begin()
             # The shop may have taken an order before its agent first closed the fence, which opens with the plan.
             self.turns = [(self.servers.home, time.monotonic())]
-            self.company.customer.start()
+            self.cluster.customer.start()
             self.moment("morning")
             self.daylight.clear()
             before = self.appearance()
@@ -67,34 +69,34 @@ class Day:
 
     def moment(self, name: str) -> None:
         for habit in self.habits:
-            habit.act(name, self.company)
+            habit.act(name, self.cluster)
 
     def set_up(self) -> None:
         self.moment("outline")
-        self.company.install_hosts()
+        self.cluster.install_hosts()
         self.moment("hosts")
         self.make_servers()
         with by_rule(3):
-            self.company.draft_files()
+            self.cluster.draft_files()
         self.moment("files")
         with by_rule(3):
-            self.company.start()
+            self.cluster.start()
 
     def make_servers(self) -> None:
-        self.company.create_servers()
+        self.cluster.create_servers()
         self.moment("servers")
-        self.servers.start_primary()
+        self.cluster.start_primary()
         self.moment("database")
-        self.servers.copy()
+        self.servers.start_standby()
 
     @property
-    def active(self) -> Host:
-        return self.company.active
+    def active(self) -> NamespaceHost:
+        return self.cluster.active
 
     @property
     def terms(self) -> list[Term]:
         ends = [began for _, began in self.turns[1:]] + [time.monotonic()]
-        seen = {host: orders(host) for host in self.servers.hosts}
+        seen = {host: writes(host) for host in self.servers.hosts}
         return [Term(host.site.name, began, ended, seen[host], seen[self.servers.other(host)])
                 for (host, began), ended in zip(self.turns, ends, strict=True)]
 
@@ -102,58 +104,58 @@ class Day:
 
     def hand_over(self) -> float:
         """From now on the other region is to serve."""
-        self.company.active = self.servers.other(self.active)
+        self.cluster.active = self.servers.other(self.active)
         self.turns.append((self.active, time.monotonic()))
         return self.turns[-1][1]
 
     def wait_for_customer(self, since: float) -> None:
-        self.company.wait(f"the customer to order in {self.active.site.name}", lambda: self.company.customer.is_served(self.active, since))
+        self.cluster.wait(f"the customer to order in {self.active.site.name}", lambda: self.cluster.customer.is_served(self.active, since))
 
     def move(self, kind: str) -> None:
         self.daylight.expect_ready(4)
         with by_rule(4):
             self.wait_for_customer(self.turns[-1][1])
-            self.company.holdfast(f"{kind} shop --dry-run --reason 'first look'").must_be(DONE)
+            self.cluster.holdfast(f"{kind} shop --dry-run --reason 'first look'").must_be(DONE)
             began = self.hand_over()
-            moved = self.company.holdfast(f"{kind} shop --reason 'then move'").must_be(DONE)
+            moved = self.cluster.holdfast(f"{kind} shop --reason 'then move'").must_be(DONE)
             hold(4, "✗" not in moved.text, f"the dry run allowed the {kind}, and a step has failed: {moved.text}")
             self.wait_for_customer(began)
         self.expect_orders_in(self.active, "after a planned move")
 
-    def expect_orders_in(self, host: Host, when: str) -> None:
-        confirmed = [order for one in self.servers.hosts for order in orders(one)]
+    def expect_orders_in(self, host: NamespaceHost, when: str) -> None:
+        confirmed = [order for one in self.servers.hosts for order in writes(one)]
         rules.nothing_destroyed(confirmed, self.kept(host), f"in {host.site.name} {when}")
 
-    def kept(self, host: Host) -> set[str]:
+    def kept(self, host: NamespaceHost) -> set[str]:
         return set(self.servers.sql(host, "SELECT id FROM orders", "shop").split())
 
     # The night
 
     def lose_region(self) -> None:
-        company, lost = self.company, self.company.east
+        cluster, lost = self.cluster, self.cluster.east
         began = self.hand_over()
         self.outage = (began, math.inf)
-        company.diary.note(f"{lost.name} is cut off")
-        lost.cut(company.cut)
-        if company.power_fails == "at once":
-            side_by_side(Host.power_off, lost.hosts)
+        cluster.diary.note(f"{lost.name} is cut off")
+        lost.cut(cluster.cut)
+        if cluster.power_fails == "at once":
+            side_by_side(NamespaceHost.power_off, lost.hosts)
         with by_rule(3):
             self.wait_for_customer(began)
-        opened = min(one.answered for one in orders(self.active) if one.answered > began and one.outcome != "closed")
+        opened = min(one.answered for one in writes(self.active) if one.answered > began and one.outcome != "closed")
         bound = self.daylight.bound
         hold(3, opened - began <= bound, f"{lost.name} was replaced after {opened - began:.1f} s; lint had printed {bound} s")
-        company.diary.note(f"{lost.name} was replaced after {opened - began:.1f} s")
+        cluster.diary.note(f"{lost.name} was replaced after {opened - began:.1f} s")
         with by_rule(5):
-            company.wait("a page", lambda: any(page.at > began for page in company.pager.pages))
+            cluster.wait("a page", lambda: any(page.at > began for page in cluster.pager.pages))
         self.read_pages()
-        if company.power_fails == "later":
-            side_by_side(Host.power_off, lost.hosts)
+        if cluster.power_fails == "later":
+            side_by_side(NamespaceHost.power_off, lost.hosts)
 
     def bring_back(self) -> None:
-        company, old = self.company, self.servers.home
-        company.east.join()
-        if company.power_fails != "never":
-            side_by_side(Host.boot, company.east.hosts)
+        cluster, old = self.cluster, self.servers.home
+        cluster.east.join()
+        if cluster.power_fails != "never":
+            side_by_side(NamespaceHost.boot, cluster.east.hosts)
         self.daylight.fix_the_rest()
         with by_rule(5):
             told = self.type_on(old)
@@ -165,17 +167,17 @@ class Day:
         self.daylight.expect_ready(5)
         self.outage = (self.outage[0], time.monotonic())
 
-    def type_on(self, old: Host) -> str:
+    def type_on(self, old: NamespaceHost) -> str:
         """Types what `holdfast ready` names for that host, and the command with which that goes on. Returns what the last one said."""
 
         def advice() -> list[str]:
-            lines = self.company.holdfast("ready", is_noted=False).text.splitlines()
+            lines = self.cluster.holdfast("ready", is_noted=False).text.splitlines()
             return [command for line in lines if old.known.replace(":", "-") in line.replace(":", "-")
                     for command in rules.commands(line) if not command.startswith("holdfast ")]
 
         while True:
-            command = self.company.wait(f"`holdfast ready` to name a command for {old.known}", advice)[-1]
-            self.company.holdfast("ready")
+            command = self.cluster.wait(f"`holdfast ready` to name a command for {old.known}", advice)[-1]
+            self.cluster.holdfast("ready")
             answer = old.type(command)
             if answer.code == REFUSED:
                 answer = old.type(answer.text.splitlines()[-1])
@@ -185,16 +187,16 @@ class Day:
 
     def read_pages(self) -> None:
         """Types each command of the new pages, as far as it changes nothing; of the others the program must know the words."""
-        pages = self.company.pager.pages
+        pages = self.cluster.pager.pages
         for page in pages[self.pages_read:]:
             commands = rules.commands(page.text)
             hold(5, commands, f"a page has no command: {page.text}")
             for command in commands:
                 if LOOKS.match(command) or MOVES.match(command):
-                    answer = self.company.desk.type(f"{command} --dry-run" if MOVES.match(command) else command)
+                    answer = self.cluster.desk.type(f"{command} --dry-run" if MOVES.match(command) else command)
                     hold(5, answer.code != USAGE, f"a page has `{command}`: {answer.error}")
                 elif command.startswith("holdfast"):
-                    answer = self.company.desk.type(f"unshare --net --mount sh -c 'mount -t tmpfs none /srv; cd /srv; \"$@\"' sh {command}")
+                    answer = self.cluster.desk.type(f"unshare --net --mount sh -c 'mount -t tmpfs none /srv; cd /srv; \"$@\"' sh {command}")
                     # What comes after the arguments were read begins with a small letter.
                     hold(5, not answer.error.startswith("Error"), f"a page has `{command}`: {answer.error}")
         self.pages_read = len(pages)
@@ -210,43 +212,43 @@ class Day:
         return found
 
     def end(self, before: set[str]) -> None:
-        company = self.company
+        cluster = self.cluster
         self.daylight.expect_ready(6)
         with by_rule(6):
-            newest = next(one.name for one in reversed(orders(self.active)) if one.outcome == "taken")
-            company.wait("the standby to follow", lambda: newest in self.kept(self.servers.away))
+            newest = next(one.name for one in reversed(writes(self.active)) if one.is_taken)
+            cluster.wait("the standby to follow", lambda: newest in self.kept(self.servers.away))
             after = self.appearance()
         hold(6, after == before, f"gone since the morning: {sorted(before - after)}; new: {sorted(after - before)}")
         self.daylight.expect_checks_agree()
-        for host in company.agents:
+        for host in cluster.agents:
             for unit in {"holdfast-agent", "holdfast-controller"} & set(host.read("/etc/systemd/enabled").split()):
                 hold(6, host.type(f"systemctl is-active {unit}", is_noted=False).code == DONE, f"{unit} on {host.label} has ended")
         try:
-            company.wait("all pages to be ended", lambda: not company.pager.standing)
+            cluster.wait("all pages to be ended", lambda: not cluster.pager.unresolved)
         except Failure as failure:
-            raise Broken(5, f"a page is not ended: {company.pager.standing[0].text}") from failure
-        epoch = company.holdfast("status --output json", is_noted=False).view["applications"][0]["epoch"]
+            raise Broken(5, f"a page is not ended: {cluster.pager.unresolved[0].text}") from failure
+        epoch = cluster.holdfast("status --output json", is_noted=False).view["applications"][0]["epoch"]
         hold(2, epoch == len(self.turns), f"the shop was moved {epoch - 1} times, not {len(self.turns) - 1}")
-        rules.always_served(self.terms, company.maintenance)
-        lost = [company.east.name, *(host.known for host in company.east.hosts)]
+        rules.always_served(self.terms, cluster.maintenance)
+        lost = [cluster.east.name, *(host.known for host in cluster.east.hosts)]
         words = self.daylight.words + [habit.paged for habit in self.habits if habit.paged]
-        rules.pages_have_causes(company.pager.pages, words, self.outage, lost)
+        rules.pages_have_causes(cluster.pager.pages, words, self.outage, lost)
         of_moves = [habit.paged for habit in self.habits if habit.paged and habit.each_move]
-        rules.pages_come_once(company.pager.pages, of_moves, [began for _, began in self.turns])
+        rules.pages_come_once(cluster.pager.pages, of_moves, [began for _, began in self.turns])
         self.read_pages()
 
 
-def main(live: Callable[[Company, list[str]], dict[str, str] | None]) -> None:
+def main(live: Callable[[NamespaceCluster, list[str]], dict[str, str] | None]) -> None:
     if os.getppid() != 1 or run("ip", "-oneline", "link", "show", "up"):
         sys.exit("a day would change this machine unless it has namespaces of its own: run deploy/habits")
     binaries, directory = map(Path, sys.argv[1:3])
     disks, diary = directory / "disks", Diary(directory / "diary")
     disks.mkdir()
     run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", disks)
-    company = Company(binaries, disks, diary)
+    cluster = NamespaceCluster(binaries, disks, diary)
     outcome: dict[str, object] = {}
     try:
-        outcome |= live(company, sys.argv[3:]) or {}
+        outcome |= live(cluster, sys.argv[3:]) or {}
     except Broken as broken:
         outcome = {"rule": broken.rule, "reason": str(broken)}
     except Unavailable as lack:
@@ -255,11 +257,11 @@ def main(live: Callable[[Company, list[str]], dict[str, str] | None]) -> None:
         outcome = {"reason": f"the world could not be made: {failure}"}
     diary.note(*map(str, outcome.values()))
     if "reason" in outcome:
-        for host in company.hosts:
+        for host in cluster.hosts:
             if host.disks["/var/log"].exists():
                 shutil.copytree(host.disks["/var/log"], directory / host.label)
     print(json.dumps(outcome))
 
 
 if __name__ == "__main__":
-    main(lambda company, habits: Day(company, habits).live())
+    main(lambda cluster, habits: Day(cluster, habits).live())

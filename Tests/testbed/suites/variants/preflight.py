@@ -2,8 +2,9 @@
 
 import re
 
-from testbed.clusters.namespace import PLAN_FILE, Company, side_by_side
-from testbed.hosts.namespace import Host
+from testbed.clusters.base import side_by_side
+from testbed.clusters.namespace import PLAN_FILE, NamespaceCluster
+from testbed.hosts.namespace import NamespaceHost
 from testbed.suites.variants import rules
 from testbed.suites.variants.rules import Broken, by_rule, hold
 from testbed.suites.variants.variant import Habit
@@ -14,8 +15,8 @@ BOUND = re.compile(r"the application moves within (?:(\d+)m)?(?:(\d+)s)?")
 
 
 class Daylight:
-    def __init__(self, company: Company, habits: list[Habit]) -> None:
-        self.company = company
+    def __init__(self, cluster: NamespaceCluster, habits: list[Habit]) -> None:
+        self.cluster = cluster
         self.words = [habit.told for habit in habits if habit.told]
         self.unfixed = [habit for habit in habits if habit.told]
         #: In seconds.
@@ -23,22 +24,22 @@ class Daylight:
 
     def begin(self) -> None:
         """Applies the plan and adopts its records. A refusal must be about a habit, which people then give up."""
-        company = self.company
+        cluster = self.cluster
         with by_rule(3):
-            company.wait("all agents", self.all_are_there)
-            while (answer := company.apply_plan()).code != DONE:
+            cluster.wait("all agents", self.all_are_there)
+            while (answer := cluster.apply_plan()).code != DONE:
                 self.fix_what_is_in(answer)
-            while (answer := company.holdfast("dns adopt shop public --reason 'first plan'")).code != DONE:
+            while (answer := cluster.holdfast("dns adopt shop public --reason 'first plan'")).code != DONE:
                 self.fix_what_is_in(answer)
 
     def all_are_there(self) -> bool:
         """An agent that does not start is looked at with `--check`."""
-        agents = self.company.holdfast("agents --output json", is_noted=False).must_be(DONE).view
-        if sum(one["isConnected"] for one in agents) == len(self.company.agents):
+        agents = self.cluster.holdfast("agents --output json", is_noted=False).must_be(DONE).view
+        if sum(one["isConnected"] for one in agents) == len(self.cluster.agents):
             return True
-        for host in self.company.agents:
+        for host in self.cluster.agents:
             if host.type("systemctl is-active holdfast-agent", is_noted=False).code != DONE:
-                self.fix_what_is_in(self.company.hear(host.type("holdfast-agent --check")))
+                self.fix_what_is_in(self.cluster.hear(host.type("holdfast-agent --check")))
                 host.do("systemctl start holdfast-agent")
         return False
 
@@ -54,12 +55,12 @@ class Daylight:
         for habit in habits:
             self.unfixed.remove(habit)
             if "fix" in habit.moments:
-                habit.act("fix", self.company)
+                habit.act("fix", self.cluster)
             elif advice:
                 commands = rules.commands(advice)
                 hold(5, commands, f"no command is named for {habit.name}: {advice}")
                 with by_rule(5):
-                    self.company.desk.do(commands[0])
+                    self.cluster.desk.do(commands[0])
 
     def fix_the_rest(self) -> None:
         self.fix(self.unfixed.copy())
@@ -69,25 +70,25 @@ class Daylight:
     def clear(self) -> None:
         try:
             self.check_hosts()
-            self.company.wait("all to be told, and the shop to be ready", self.look)
+            self.cluster.wait("all to be told, and the shop to be ready", self.look)
         except Failure as failure:
-            ready = self.company.holdfast("ready")
+            ready = self.cluster.holdfast("ready")
             hold(3, not self.untold, f"no one is told in daylight of {self.untold}; `holdfast ready` says: {ready.text}")
             raise Broken(2, f"{failure}: {ready.text}{ready.error}") from failure
-        self.company.holdfast("ready")
+        self.cluster.holdfast("ready")
         self.expect_checks_agree()
-        minutes, seconds = next(iter(BOUND.findall(self.company.holdfast(f"plan lint {PLAN_FILE}").text)), ("", ""))
+        minutes, seconds = next(iter(BOUND.findall(self.cluster.holdfast(f"plan lint {PLAN_FILE}").text)), ("", ""))
         self.bound = 60 * int(minutes or 0) + int(seconds or 0)
 
     @property
     def untold(self) -> list[str]:
-        said = "\n".join([*self.company.said, *(one.text for one in self.company.pager.messages)])
+        said = "\n".join([*self.cluster.said, *(one.text for one in self.cluster.pager.messages)])
         return [word for word in self.words if word not in said]
 
     def look(self) -> bool:
         # Before `ready` is asked: its yes says nothing about what is told afterwards.
         is_all_told = not self.untold
-        ready = self.company.holdfast("ready --output json", is_noted=False)
+        ready = self.cluster.holdfast("ready --output json", is_noted=False)
         if ready.code == NO_LEADER:
             return False
         view = ready.view[0]
@@ -98,7 +99,7 @@ class Daylight:
         faults = [note for note in view["notes"] if note.startswith(f"in {view.get('target')}: ")]
         for text in obstacles + faults:
             if named := self.named_in(text):
-                self.company.holdfast("ready")
+                self.cluster.holdfast("ready")
                 self.expect_refusal([] if text in faults else named)
                 self.fix(named, text)
                 return False
@@ -108,24 +109,24 @@ class Daylight:
         """For when `holdfast ready` has said no because of them."""
         with by_rule(4):
             for option in "--dry-run", "":
-                answer = self.company.holdfast(f"switchover shop {option} --reason 'all the same'")
+                answer = self.cluster.holdfast(f"switchover shop {option} --reason 'all the same'")
                 answer.must_be(REFUSED, *(habit.told for habit in habits))
 
     def expect_ready(self, rule: int) -> None:
         try:
-            self.company.wait("the shop to be ready", lambda: self.company.holdfast("ready", is_noted=False).code == DONE)
+            self.cluster.wait("the shop to be ready", lambda: self.cluster.holdfast("ready", is_noted=False).code == DONE)
         except Failure as failure:
-            ready = self.company.holdfast("ready")
+            ready = self.cluster.holdfast("ready")
             raise Broken(rule, f"{failure}: {ready.text}{ready.error}") from failure
 
     # On the hosts
 
     def check_hosts(self) -> list[Answer]:
-        def check(host: Host) -> Answer:
-            return self.company.hear(host.type("holdfast-agent --check"))
+        def check(host: NamespaceHost) -> Answer:
+            return self.cluster.hear(host.type("holdfast-agent --check"))
 
-        company = self.company
-        return [*side_by_side(check, company.agents), company.hear(company.controller.type("holdfast-controller --check"))]
+        cluster = self.cluster
+        return [*side_by_side(check, cluster.agents), cluster.hear(cluster.controller.type("holdfast-controller --check"))]
 
     def expect_checks_agree(self) -> None:
         """For when `holdfast ready` has said yes."""

@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from testbed.services.pager import Message, Order
+from testbed.clients.writes import Write
+from testbed.services.pager import Message
 from testbed.support.programs import Failure
 
 RULES = {
@@ -49,31 +50,31 @@ class Term:
     region: str
     began: float
     ended: float
-    orders: list[Order]
-    others: list[Order]
+    orders: list[Write]
+    others: list[Write]
 
     @property
     def first(self) -> float:
         """When it has taken its first order."""
-        return min((one.answered for one in self.orders if one.outcome == "taken" and one.answered > self.began), default=self.ended)
+        return min((one.answered for one in self.orders if one.is_taken and one.answered > self.began), default=self.ended)
 
 
 def one_writer(terms: list[Term]) -> None:
     for term in terms:
         since = term.first if term is not terms[0] else 0
-        late = [one for one in term.others if one.outcome == "taken" and since < one.asked and one.answered < term.ended]
+        late = [one for one in term.others if one.is_taken and since < one.asked and one.answered < term.ended]
         hold(1, not late, f"while {term.region} took orders, the other region took {len(late)}: {[one.name for one in late[:3]]}")
 
 
-def nothing_destroyed(confirmed: list[Order], kept: set[str], where: str) -> None:
-    lost = [one.name for one in confirmed if one.outcome == "taken" and one.name not in kept]
+def nothing_destroyed(confirmed: list[Write], kept: set[str], where: str) -> None:
+    lost = [one.name for one in confirmed if one.is_taken and one.name not in kept]
     hold(1, not lost, f"{len(lost)} confirmed orders are not {where}: {lost[:3]}")
 
 
 def always_served(terms: list[Term], maintenance: list[tuple[float, float]]) -> None:
     for term in terms:
         since = term.first
-        refused = [one for one in term.orders if one.outcome != "taken" and since < one.asked and one.answered < term.ended
+        refused = [one for one in term.orders if not one.is_taken and since < one.asked and one.answered < term.ended
                    and not any(began < one.answered and one.asked < ended for began, ended in maintenance)]
         hold(2, not refused, f"{term.region} was healthy and active, and did not take {len(refused)} orders: {refused[:1]}")
 

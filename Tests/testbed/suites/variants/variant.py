@@ -1,6 +1,6 @@
 """A habit is one file in `habits`: how people have something. Its first line says who has it so.
 
-It has no assertions. It has a function, which gets the `Company`, for each moment at which it changes something:
+It has no assertions. It has a function, which gets the `NamespaceCluster`, for each moment at which it changes something:
 
     outline    nothing exists yet: addresses, names, versions, places
     hosts      the hosts are up, and empty
@@ -44,10 +44,10 @@ class Habit:
     about: frozenset[str]
     moments: frozenset[str]
 
-    def act(self, moment: str, company: Any) -> None:
+    def act(self, moment: str, cluster: Any) -> None:
         if moment in self.moments:
-            company.diary.note(f"habit {self.name}: {moment}")
-            getattr(importlib.import_module(f"testbed.suites.variants.catalog.{self.name}"), moment)(company)
+            cluster.diary.note(f"habit {self.name}: {moment}")
+            getattr(importlib.import_module(f"testbed.suites.variants.catalog.{self.name}"), moment)(cluster)
 
 
 def read(file: Path) -> Habit:

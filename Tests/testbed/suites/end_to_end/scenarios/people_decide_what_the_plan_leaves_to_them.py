@@ -3,10 +3,11 @@
 import time
 
 from testbed.clusters.printshop.cluster import PLAN
-from testbed.clusters.printshop.pages import Pager, with_webhook
+from testbed.clusters.printshop.pages import make_pager, with_webhook
 from testbed.clusters.printshop.plans import changed
 from testbed.clusters.printshop.world import World
 from testbed.hosts.regions import APPLICATION, EAST, OPERATOR, WEST, Region
+from testbed.services.pager import Pager
 from testbed.support.answer import DONE, REFUSED, USAGE, expect
 
 SECONDS = 75
@@ -14,7 +15,7 @@ SECONDS = 75
 
 def run(world: World) -> None:
     world.build()
-    pager = Pager(world.directory)
+    pager = make_pager(world.directory)
     world.start_cluster()
     world.apply_plan(with_webhook(PLAN))
     world.watch_until_ready()
@@ -112,8 +113,8 @@ def an_approved_question_moves_the_application(world: World, pager: Pager) -> No
     world.cluster.kill_region(EAST)
     question = world.wait_for("another question", lambda: asked(world))
     expect(EAST.name in question["text"] and WEST.name in question["text"], f"it says what it would do: {question}")
-    page = world.wait_for("its page", lambda: pager.page(f"holdfast approve {question['id']}"))
-    expect(page["severity"] == "page" and page["application"] == APPLICATION, f"it is a page: {page}")
+    page = world.wait_for("its page", lambda: pager.find(f"holdfast approve {question['id']}"))
+    expect(page.severity == "page" and page.application == APPLICATION, f"it is a page: {page}")
     world.order("approve", question["id"], reason="it burns").must_be(DONE)
     answer = world.record("question.answered", since=killed)
     expect((answer["isApproved"], answer["by"], answer["reason"]) == (True, OPERATOR, "it burns"),

@@ -2,9 +2,10 @@
 the lost quorum names them with the dead region."""
 
 from testbed.clusters.printshop.cluster import PLAN
-from testbed.clusters.printshop.pages import Pager, with_webhook
+from testbed.clusters.printshop.pages import make_pager, with_webhook
 from testbed.hosts.network import clear, in_network, obstruct
 from testbed.hosts.regions import APPLICATION, EAST, WEST, WITNESS
+from testbed.services.pager import Pager
 from testbed.suites.lab.etcd import PEER_PORT
 from testbed.suites.lab.lab import Lab
 from testbed.support.answer import DONE, NO_LEADER, expect
@@ -13,7 +14,7 @@ SECONDS = 200
 
 
 def run(lab: Lab) -> None:
-    pager = Pager(lab.directory, listens=False)
+    pager = make_pager(lab.directory, listens=False)
     lab.begin(with_webhook(lab.with_long_leases(PLAN)))
     with in_network(WITNESS.network):
         pager.listen()
@@ -52,16 +53,16 @@ def a_dead_member_is_paged_and_resolved(lab: Lab, pager: Pager) -> None:
     wait_for_obstacle(lab, words)
     states = {one["region"]: one["state"] for one in lab.ask("controllers")["storeMembers"]}
     expect(states == {EAST.name: "healthy", WEST.name: "healthy", WITNESS.name: "unreachable"}, f"controllers shows it: {states}")
-    lab.wait_for("the page", lambda: pager.page(words))
+    lab.wait_for("the page", lambda: pager.find(words))
     lab.units.start(lab.etcd.name(WITNESS))
-    lab.wait_for("its resolution", lambda: pager.page("every member of etcd works"))
+    lab.wait_for("its resolution", lambda: pager.find("every member of etcd works"))
     wait_until_ready(lab)
 
 
 def the_page_without_a_quorum_names_members_and_region(lab: Lab, pager: Pager) -> None:
     lab.units.kill(lab.etcd.name(WITNESS))
     lab.kill(EAST)
-    details = " ".join(lab.wait_for("the page", lambda: pager.page("no decisions possible"))["details"])
+    details = " ".join(lab.wait_for("the page", lambda: pager.find("no decisions possible")).details)
     for words in f"in {WITNESS.name} does not answer", f"in {EAST.name} does not answer", f"the active region {EAST.name} is failed":
         expect(words in details, f"the page says that {words}: {details}")
     refusal = lab.cluster.tool.try_once("failover", APPLICATION, "--reason", "a scenario", "--no-follow")

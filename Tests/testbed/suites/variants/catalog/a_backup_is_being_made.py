@@ -1,11 +1,11 @@
 """Backups of large databases take hours, so that one is running at any move (patroni/patroni#3224)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "senders"
 
 
-def morning(company: Company) -> None:
-    servers = company.servers
+def morning(cluster: NamespaceCluster) -> None:
+    servers = cluster.servers
     servers.home.do(f"setsid -f runuser -u postgres -- {servers.programs}/pg_basebackup -p {servers.port} -c fast --max-rate 32k "
                     "-X none -F tar -D - >/dev/null 2>&1")

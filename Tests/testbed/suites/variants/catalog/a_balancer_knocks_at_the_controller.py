@@ -1,6 +1,6 @@
 """Load balancers and monitors connect to a port, ask for a web page or say nothing, and stay."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 KNOCKING = """
 import socket, sys, time
@@ -15,7 +15,7 @@ while True:
 """
 
 
-def morning(company: Company) -> None:
-    monitor = company.west.hosts[1]
+def morning(cluster: NamespaceCluster) -> None:
+    monitor = cluster.west.hosts[1]
     monitor.write("/srv/knock.py", KNOCKING)
-    monitor.serve("knock", f"/usr/bin/python3 /srv/knock.py {company.controller.address}")
+    monitor.serve("knock", f"/usr/bin/python3 /srv/knock.py {cluster.controller.address}")

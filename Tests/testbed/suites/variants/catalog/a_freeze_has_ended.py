@@ -1,7 +1,7 @@
 """Who knows that freezes are forgotten gives each an end."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(company: Company) -> None:
-    company.holdfast("freeze shop --for 2s --reason 'migration'")
+def afternoon(cluster: NamespaceCluster) -> None:
+    cluster.holdfast("freeze shop --for 2s --reason 'migration'")

@@ -1,9 +1,9 @@
 """Who freezes everything for some maintenance goes home when that is done."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "frozen"
 
 
-def morning(company: Company) -> None:
-    company.holdfast("freeze --reason 'network maintenance'")
+def morning(cluster: NamespaceCluster) -> None:
+    cluster.holdfast("freeze --reason 'network maintenance'")

@@ -1,14 +1,14 @@
 """A script that was edited on Windows cannot start (kappataumu/letsencrypt-cloudflare-hook#4)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "/srv/deploy"
 
 
-def files(company: Company) -> None:
-    company.add_hook("deploy", "#!/bin/sh\r\necho deployed\r\n")
+def files(cluster: NamespaceCluster) -> None:
+    cluster.add_hook("deploy", "#!/bin/sh\r\necho deployed\r\n")
 
 
-def fix(company: Company) -> None:
-    for host in company.servers.hosts:
+def fix(cluster: NamespaceCluster) -> None:
+    for host in cluster.servers.hosts:
         host.do("sed -i 's/\\r$//' /srv/deploy")

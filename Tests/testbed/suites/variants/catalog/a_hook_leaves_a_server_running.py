@@ -1,7 +1,7 @@
 """Scripts for deployment start a server in the background, and print what they like (ansible/ansible#80863)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def files(company: Company) -> None:
-    company.add_hook("start", "#!/bin/sh\nprintf 'M\\374nchen \\033[32mok\\033[0m\\n'\nseq 20000\nsleep 600 &\n")
+def files(cluster: NamespaceCluster) -> None:
+    cluster.add_hook("start", "#!/bin/sh\nprintf 'M\\374nchen \\033[32mok\\033[0m\\n'\nseq 20000\nsleep 600 &\n")

@@ -1,8 +1,8 @@
 """Who has once restored a backup to a point in time still has that point in the configuration."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def files(company: Company) -> None:
-    company.servers.set(company.servers.home, recovery_target_time="2020-02-02 02:02:02+00", recovery_target_action="promote",
+def files(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(cluster.servers.home, recovery_target_time="2020-02-02 02:02:02+00", recovery_target_action="promote",
                         recovery_target_timeline="current")

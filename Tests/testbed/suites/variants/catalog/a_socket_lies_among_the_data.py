@@ -1,7 +1,7 @@
 """Images for containers put the server's socket into the data directory (patroni/patroni#1456)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def servers(company: Company) -> None:
-    company.servers.set(unix_socket_directories=f"/var/run/postgresql, {company.servers.data}")
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(unix_socket_directories=f"/var/run/postgresql, {cluster.servers.data}")

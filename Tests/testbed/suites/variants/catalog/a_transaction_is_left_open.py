@@ -1,9 +1,9 @@
 """Somebody has typed BEGIN, and gone to lunch."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "timeouts"
 
 
-def morning(company: Company) -> None:
-    company.servers.begin_session(company.servers.home, "BEGIN; INSERT INTO orders VALUES ('never confirmed');")
+def morning(cluster: NamespaceCluster) -> None:
+    cluster.servers.begin_session(cluster.servers.home, "BEGIN; INSERT INTO orders VALUES ('never confirmed');")

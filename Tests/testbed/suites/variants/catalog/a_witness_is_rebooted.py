@@ -1,8 +1,8 @@
 """Hosts reboot for a new kernel, one at a time."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(company: Company) -> None:
-    company.witness.hosts[1].power_off()
-    company.witness.hosts[1].boot()
+def afternoon(cluster: NamespaceCluster) -> None:
+    cluster.witness.hosts[1].power_off()
+    cluster.witness.hosts[1].boot()

@@ -1,8 +1,8 @@
 """An upgrade of the package restarts each agent."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(company: Company) -> None:
-    for host in company.agents:
+def afternoon(cluster: NamespaceCluster) -> None:
+    for host in cluster.agents:
         host.do("systemctl restart holdfast-agent")

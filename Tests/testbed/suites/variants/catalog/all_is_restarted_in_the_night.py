@@ -1,11 +1,11 @@
 """People who are woken restart what they can reach."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "controller-restart controller-disk"
 
 
-def night(company: Company) -> None:
-    for host in *company.west.hosts, *company.witness.hosts:
+def night(cluster: NamespaceCluster) -> None:
+    for host in *cluster.west.hosts, *cluster.witness.hosts:
         host.do("systemctl restart holdfast-agent")
-    company.controller.do("systemctl restart holdfast-controller")
+    cluster.controller.do("systemctl restart holdfast-controller")

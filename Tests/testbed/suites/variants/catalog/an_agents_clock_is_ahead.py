@@ -1,7 +1,7 @@
 """A host without NTP drifts, and one whose hardware clock has local time is hours ahead (patroni/patroni#3560)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def hosts(company: Company) -> None:
-    company.servers.away.set_clock("holdfast-agent", 7200)
+def hosts(cluster: NamespaceCluster) -> None:
+    cluster.servers.away.set_clock("holdfast-agent", 7200)

@@ -1,11 +1,11 @@
 """Once a year every agent gets a new certificate, while it runs."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "certificates"
 
 
-def afternoon(company: Company) -> None:
-    for host in company.servers.hosts:
-        company.renew_certificate(host)
+def afternoon(cluster: NamespaceCluster) -> None:
+    for host in cluster.servers.hosts:
+        cluster.renew_certificate(host)
         host.do("systemctl reload holdfast-agent")

@@ -1,15 +1,15 @@
 """Certificates are valid for a year, and after eleven months no one remembers."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "--renew"
 ABOUT = "certificates"
 
 
-def files(company: Company) -> None:
-    company.renew_certificate(company.servers.away, days=10)
+def files(cluster: NamespaceCluster) -> None:
+    cluster.renew_certificate(cluster.servers.away, days=10)
 
 
-def fix(company: Company) -> None:
-    company.renew_certificate(company.servers.away)
-    company.servers.away.do("systemctl reload holdfast-agent")
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.renew_certificate(cluster.servers.away)
+    cluster.servers.away.do("systemctl reload holdfast-agent")

@@ -1,12 +1,12 @@
 """Debezium and its like read the primary's changes through a logical slot."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def servers(company: Company) -> None:
-    company.servers.set(wal_level="logical")
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(wal_level="logical")
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, "CREATE PUBLICATION everything FOR ALL TABLES;"
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, "CREATE PUBLICATION everything FOR ALL TABLES;"
                                               "SELECT pg_create_logical_replication_slot('debezium', 'pgoutput');", "shop")

@@ -1,7 +1,7 @@
 """Firewalls between regions are restarted, and end all connections that go through them."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(company: Company) -> None:
-    company.controller.do("ss --kill --no-header state established 'sport = :7420'")
+def afternoon(cluster: NamespaceCluster) -> None:
+    cluster.controller.do("ss --kill --no-header state established 'sport = :7420'")

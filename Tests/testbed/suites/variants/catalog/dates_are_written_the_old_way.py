@@ -1,8 +1,8 @@
 """Applications from Oracle or Informix have the server write dates, intervals and texts their way."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def servers(company: Company) -> None:
-    company.servers.set(datestyle="SQL, DMY", intervalstyle="sql_standard", bytea_output="escape", extra_float_digits=-3,
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(datestyle="SQL, DMY", intervalstyle="sql_standard", bytea_output="escape", extra_float_digits=-3,
                         backslash_quote="off", quote_all_identifiers="on")

@@ -1,14 +1,14 @@
 """Many firewalls know DNS as UDP alone."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 from testbed.support.programs import run
 
 TOLD = "over TCP"
 
 
-def hosts(company: Company) -> None:
+def hosts(cluster: NamespaceCluster) -> None:
     run("nft", "add table inet dns { chain through { type filter hook forward priority 0; tcp dport 53 drop; }; }")
 
 
-def fix(company: Company) -> None:
+def fix(cluster: NamespaceCluster) -> None:
     run("nft", "delete table inet dns")

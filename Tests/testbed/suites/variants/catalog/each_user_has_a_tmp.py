@@ -1,9 +1,9 @@
 """With libpam-tmpdir root has a directory for temporary files that no other user may enter."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def files(company: Company) -> None:
-    for host in company.agents:
+def files(cluster: NamespaceCluster) -> None:
+    for host in cluster.agents:
         host.do("install -d -m 700 /srv/tmp-of-root")
         host.set_variables(TMPDIR="/srv/tmp-of-root", TMP="/srv/tmp-of-root")

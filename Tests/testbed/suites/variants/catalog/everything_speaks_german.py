@@ -1,11 +1,11 @@
 """Hosts that were installed in Germany have messages, dates and numbers in German."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "language"
 
 
-def hosts(company: Company) -> None:
-    company.desk.do("localedef --no-archive -i de_DE -f UTF-8 de_DE.UTF-8")
-    for host in company.hosts:
+def hosts(cluster: NamespaceCluster) -> None:
+    cluster.desk.do("localedef --no-archive -i de_DE -f UTF-8 de_DE.UTF-8")
+    for host in cluster.hosts:
         host.set_variables(LANG="de_DE.UTF-8", LANGUAGE="de")

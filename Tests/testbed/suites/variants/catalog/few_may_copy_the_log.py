@@ -1,10 +1,10 @@
 """Old guides allow as many senders of the log as there are standbys."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "restart senders"
 
 
-def files(company: Company) -> None:
-    company.servers.set(company.servers.home, max_wal_senders=1)
-    company.servers.home.do(f"systemctl restart {company.servers.unit}")
+def files(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(cluster.servers.home, max_wal_senders=1)
+    cluster.servers.home.do(f"systemctl restart {cluster.servers.unit}")

@@ -1,9 +1,9 @@
 """Kubernetes, NixOS and Vault's agent put each file there as a link."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def files(company: Company) -> None:
-    for host in company.agents:
-        company.save_agent_files(host)
+def files(cluster: NamespaceCluster) -> None:
+    for host in cluster.agents:
+        cluster.save_agent_files(host)
         host.do("cd /etc/holdfast && mkdir ..data && for file in *; do mv $file ..data && ln -s ..data/$file .; done")

@@ -1,7 +1,7 @@
 """Notepad ends lines its own way, and may put a mark before the first."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def outline(company: Company) -> None:
-    company.editor = lambda text: "\ufeff" + text.replace("\n", "\r\n")
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.editor = lambda text: "\ufeff" + text.replace("\n", "\r\n")

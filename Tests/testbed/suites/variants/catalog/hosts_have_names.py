@@ -1,9 +1,9 @@
 """Most companies know their hosts by name: in certificates, plans and connection strings."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "names"
 
 
-def outline(company: Company) -> None:
-    company.name_hosts()
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.name_hosts()

@@ -1,8 +1,8 @@
 """Hosts are set to the time zone in which they stand, and their databases too."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def hosts(company: Company) -> None:
-    for host, zone in zip(company.hosts, ("America/New_York", "Asia/Kathmandu", "Pacific/Chatham") * 3, strict=False):
+def hosts(cluster: NamespaceCluster) -> None:
+    for host, zone in zip(cluster.hosts, ("America/New_York", "Asia/Kathmandu", "Pacific/Chatham") * 3, strict=False):
         host.do(f"ln -sf /usr/share/zoneinfo/{zone} /etc/localtime")

@@ -1,7 +1,7 @@
 """Red Hat's packages, and many who have learnt there, have the server keep its logs in the data directory."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def servers(company: Company) -> None:
-    company.servers.set(logging_collector="on", log_directory="log", log_connections="on")
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(logging_collector="on", log_directory="log", log_connections="on")

@@ -1,12 +1,12 @@
 """When all customers come back at once, someone raises max_connections on the new primary."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "restart"
 
 
-def night(company: Company) -> None:
-    servers = company.servers
-    with company.stopping_the_shop():
+def night(cluster: NamespaceCluster) -> None:
+    servers = cluster.servers
+    with cluster.stopping_the_shop():
         servers.set(servers.away, max_connections=150)
         servers.away.do(f"systemctl restart {servers.unit}")

@@ -1,15 +1,15 @@
 """Whose hosts get a search list by DHCP types names without their domain."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import ZONE
 
 ABOUT = "names record"
 
 
-def outline(company: Company) -> None:
-    company.name_hosts("")
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.name_hosts("")
 
 
-def hosts(company: Company) -> None:
-    for host in company.hosts:
+def hosts(cluster: NamespaceCluster) -> None:
+    for host in cluster.hosts:
         host.append("/etc/resolv.conf", f"search office.{ZONE} old.{ZONE} {ZONE}\noptions ndots:5\n")

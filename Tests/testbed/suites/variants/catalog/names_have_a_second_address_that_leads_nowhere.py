@@ -1,14 +1,14 @@
 """Who has begun with IPv6, or renumbered, has records for addresses at which nothing answers."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "names addresses"
 
 
-def outline(company: Company) -> None:
-    company.name_hosts()
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.name_hosts()
 
 
-def hosts(company: Company) -> None:
-    for host in company.agents:
-        company.names.add(host.label, f"2001:db8:dead::{host.number}")
+def hosts(cluster: NamespaceCluster) -> None:
+    for host in cluster.agents:
+        cluster.names.add(host.label, f"2001:db8:dead::{host.number}")

@@ -1,9 +1,9 @@
 """Who has set up replication years ago has neither checksums nor wal_log_hints."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "hints"
 
 
-def servers(company: Company) -> None:
-    company.servers.set(wal_log_hints="off")
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(wal_log_hints="off")

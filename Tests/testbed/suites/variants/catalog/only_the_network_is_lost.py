@@ -1,9 +1,9 @@
 """After a cut cable all programs of the region are still running when it is back."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "loss"
 
 
-def outline(company: Company) -> None:
-    company.power_fails = "never"
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.power_fails = "never"

@@ -1,12 +1,12 @@
 """Orders have their invoice, their basket and their labels with them, more than a page of the database holds."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "table"
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, r"""SET ROLE shop;
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, r"""SET ROLE shop;
         CREATE TYPE state AS ENUM ('new', 'paid');
         ALTER TABLE orders ADD state state DEFAULT 'new', ADD basket jsonb DEFAULT '{"poster": [1, null, "it''s"]}',
             ADD labels text[] DEFAULT '{"a,b",NULL}', ADD price numeric DEFAULT 'NaN', ADD invoice bytea DEFAULT repeat('%PDF', 2000)::bytea;

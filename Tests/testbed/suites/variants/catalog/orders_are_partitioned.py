@@ -1,12 +1,12 @@
 """Large shops partition their orders, and have the server number them and work out columns."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "table"
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, """SET ROLE shop; DROP TABLE orders;
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, """SET ROLE shop; DROP TABLE orders;
         CREATE TABLE orders (id text PRIMARY KEY, note text, number bigint GENERATED ALWAYS AS IDENTITY,
                              size int GENERATED ALWAYS AS (length(note)) STORED) PARTITION BY HASH (id);
         CREATE TABLE "Orders 0" PARTITION OF orders FOR VALUES WITH (MODULUS 2, REMAINDER 0);

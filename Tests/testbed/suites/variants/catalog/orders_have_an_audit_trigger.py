@@ -1,12 +1,12 @@
 """Auditors want a trigger that notes each order in a second table, which has a serial key and refers to the first."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "table"
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, """SET ROLE shop;
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, """SET ROLE shop;
         CREATE TABLE audit (n bigserial PRIMARY KEY, order_id text NOT NULL REFERENCES orders);
         CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
             AS 'BEGIN INSERT INTO audit (order_id) VALUES (NEW.id); RETURN NEW; END';

@@ -1,14 +1,14 @@
 """Who has a fast disk keeps the busiest table there (patroni/patroni#1494)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def hosts(company: Company) -> None:
-    for host in company.servers.hosts:
+def hosts(cluster: NamespaceCluster) -> None:
+    for host in cluster.servers.hosts:
         host.add_disk("/srv/fast", 200, "postgres")
         host.do("install -d -o postgres -m 700 /srv/fast/shop")
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, "CREATE TABLESPACE fast LOCATION '/srv/fast/shop';"
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, "CREATE TABLESPACE fast LOCATION '/srv/fast/shop';"
                                               "ALTER TABLE orders SET TABLESPACE fast;", "shop")

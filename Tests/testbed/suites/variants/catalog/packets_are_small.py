@@ -1,10 +1,10 @@
 """Regions that are joined by a VPN have less room in a packet."""
 
-from testbed.clusters.namespace import Company
-from testbed.hosts.namespace import ip
+from testbed.clusters.namespace import NamespaceCluster
+from testbed.hosts.sites import ip
 
 
-def hosts(company: Company) -> None:
-    ip(*(f"link set {site.label} mtu 1280" for site in company.regions))
-    for host in company.agents:
+def hosts(cluster: NamespaceCluster) -> None:
+    ip(*(f"link set {site.label} mtu 1280" for site in cluster.regions))
+    for host in cluster.agents:
         host.serve("mtu", "/usr/sbin/ip link set eth0 mtu 1280", "oneshot")

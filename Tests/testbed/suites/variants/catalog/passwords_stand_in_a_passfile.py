@@ -2,12 +2,12 @@
 
 import re
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "logins"
 
 
-def files(company: Company) -> None:
-    for host, logins in company.logins.items():
-        host.write("/etc/holdfast/pgpass", f"*:*:*:*:{company.servers.password}\n", 0o600)
+def files(cluster: NamespaceCluster) -> None:
+    for host, logins in cluster.logins.items():
+        host.write("/etc/holdfast/pgpass", f"*:*:*:*:{cluster.servers.password}\n", 0o600)
         logins |= {name: re.sub("password='.*'", "passfile=/etc/holdfast/pgpass", login) for name, login in logins.items()}

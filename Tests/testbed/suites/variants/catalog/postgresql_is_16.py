@@ -1,9 +1,9 @@
 """Ubuntu 24.04 has PostgreSQL 16."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "version language"
 
 
-def outline(company: Company) -> None:
-    company.servers.use_version(16)
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.servers.use_version(16)

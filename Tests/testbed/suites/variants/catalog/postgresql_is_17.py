@@ -1,9 +1,9 @@
 """Debian 13 has PostgreSQL 17."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "version language"
 
 
-def outline(company: Company) -> None:
-    company.servers.use_version(17)
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.servers.use_version(17)

@@ -1,9 +1,9 @@
 """Who installs from PostgreSQL's own repository gets 18."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "version language"
 
 
-def outline(company: Company) -> None:
-    company.servers.use_version(18)
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.servers.use_version(18)

@@ -1,10 +1,10 @@
 """Benchmarks for hardening take from PUBLIC what it has by default."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, """REVOKE ALL ON DATABASE postgres, shop, template1 FROM PUBLIC;
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, """REVOKE ALL ON DATABASE postgres, shop, template1 FROM PUBLIC;
         GRANT CONNECT ON DATABASE postgres TO holdfast, rejoin;
         REVOKE ALL ON SCHEMA public FROM PUBLIC;
         ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC;""")

@@ -1,7 +1,7 @@
 """Who takes a dump from the standby pauses its replay, and the script dies before it goes on."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(company: Company) -> None:
-    company.servers.sql(company.servers.away, "SELECT pg_wal_replay_pause()")
+def afternoon(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.away, "SELECT pg_wal_replay_pause()")

@@ -1,9 +1,9 @@
 """Between regions, servers speak TLS and check each other's certificates."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "logins version"
 
 
-def servers(company: Company) -> None:
-    company.servers.use_certificate(company.make_certificate())
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.use_certificate(cluster.make_certificate())

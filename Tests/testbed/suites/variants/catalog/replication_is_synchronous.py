@@ -1,6 +1,6 @@
 """Who may lose no order has the standby confirm each."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "replication"
 # After a move home no order is confirmed until the other side has rejoined.
@@ -8,7 +8,7 @@ PAGED = "wait for a synchronous standby"
 EACH_MOVE = True
 
 
-def files(company: Company) -> None:
-    servers = company.servers
+def files(cluster: NamespaceCluster) -> None:
+    servers = cluster.servers
     servers.set(servers.home, synchronous_standby_names=f'"{servers.version}/main"')
     servers.sql(servers.home, "SELECT pg_reload_conf()")

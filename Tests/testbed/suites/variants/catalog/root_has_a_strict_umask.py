@@ -1,8 +1,8 @@
 """Benchmarks for hardening let no one else read what root makes."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def database(company: Company) -> None:
-    for host in *company.agents, company.desk:
+def database(cluster: NamespaceCluster) -> None:
+    for host in *cluster.agents, cluster.desk:
         host.append("/etc/environment", "umask 077\n")

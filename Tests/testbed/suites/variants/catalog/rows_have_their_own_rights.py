@@ -1,12 +1,12 @@
 """Shops for many tenants let each see its own rows only, and keep sessions in a table without a log."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "table"
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, """SET ROLE shop;
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, """SET ROLE shop;
         ALTER TABLE orders ADD tenant name DEFAULT current_user, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
         CREATE POLICY own ON orders USING (tenant = current_user);
         CREATE UNLOGGED TABLE sessions AS SELECT generate_series(1, 1000) AS number;

@@ -1,18 +1,18 @@
 """Logs of the system and files of containers fill /run (coreos/bugs#2019)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "disk of /run/holdfast"
 
 
-def files(company: Company) -> None:
-    company.servers.home.fill("/run", leaving=0.09)
+def files(cluster: NamespaceCluster) -> None:
+    cluster.servers.home.fill("/run", leaving=0.09)
 
 
-def morning(company: Company) -> None:
-    company.servers.home.fill("/run")
-    company.servers.home.do("systemctl restart holdfast-agent")
+def morning(cluster: NamespaceCluster) -> None:
+    cluster.servers.home.fill("/run")
+    cluster.servers.home.do("systemctl restart holdfast-agent")
 
 
-def fix(company: Company) -> None:
-    company.servers.home.do("rm -f /run/other.log")
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.servers.home.do("rm -f /run/other.log")

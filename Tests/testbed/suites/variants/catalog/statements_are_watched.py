@@ -1,8 +1,8 @@
 """Who tunes has extensions loaded at the start, and each session told what the server logs."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def servers(company: Company) -> None:
-    company.servers.set(shared_preload_libraries="pg_stat_statements,auto_explain", client_min_messages="log", log_duration="on",
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(shared_preload_libraries="pg_stat_statements,auto_explain", client_min_messages="log", log_duration="on",
                         log_line_prefix="", log_error_verbosity="verbose")

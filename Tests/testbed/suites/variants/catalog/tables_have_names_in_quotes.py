@@ -1,12 +1,12 @@
 """Tools from Java and .NET give schemas, tables and columns capitals, blanks and reserved words."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "table"
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, """SET ROLE shop;
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, """SET ROLE shop;
         CREATE SCHEMA "Web Shop";
         CREATE TABLE "Web Shop"."Order" ("Id" int GENERATED ALWAYS AS IDENTITY, "user" text, "Größe [cm]" int);
         CREATE RULE also AS ON DELETE TO "Web Shop"."Order" DO INSTEAD NOTHING;

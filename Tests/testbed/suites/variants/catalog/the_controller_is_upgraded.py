@@ -1,9 +1,9 @@
 """An upgrade of the package restarts the only controller."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "controller-restart"
 
 
-def afternoon(company: Company) -> None:
-    company.controller.do("systemctl restart holdfast-controller")
+def afternoon(cluster: NamespaceCluster) -> None:
+    cluster.controller.do("systemctl restart holdfast-controller")

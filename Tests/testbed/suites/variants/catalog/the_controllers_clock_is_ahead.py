@@ -1,15 +1,15 @@
 """A controller in a small virtual machine has no one who looks at its clock."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "synchronise"
 ABOUT = "key"
 
 
-def files(company: Company) -> None:
-    company.controller.set_clock("holdfast-controller", 180)
+def files(cluster: NamespaceCluster) -> None:
+    cluster.controller.set_clock("holdfast-controller", 180)
 
 
-def fix(company: Company) -> None:
-    company.controller.set_clock("holdfast-controller", 0)
-    company.controller.do("systemctl restart holdfast-controller")
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.controller.set_clock("holdfast-controller", 0)
+    cluster.controller.do("systemctl restart holdfast-controller")

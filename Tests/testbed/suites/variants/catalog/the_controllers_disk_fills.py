@@ -1,6 +1,6 @@
 """The small host of the controller has its logs on the same disk (hashicorp/consul#665)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "filling up"
 # The agent of that host has its state on the same disk.
@@ -8,10 +8,10 @@ PAGED = "the disk of /var/lib/holdfast"
 ABOUT = "controller-disk"
 
 
-def hosts(company: Company) -> None:
-    company.controller.add_disk("/var/lib/holdfast", 200)
-    company.controller.fill("/var/lib/holdfast", leaving=0.09)
+def hosts(cluster: NamespaceCluster) -> None:
+    cluster.controller.add_disk("/var/lib/holdfast", 200)
+    cluster.controller.fill("/var/lib/holdfast", leaving=0.09)
 
 
-def fix(company: Company) -> None:
-    company.controller.do("rm /var/lib/holdfast/other.log")
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.controller.do("rm /var/lib/holdfast/other.log")

@@ -1,7 +1,7 @@
 """Backup tools that run as a user of their own read the data by its group."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def outline(company: Company) -> None:
-    company.servers.creation += ["--allow-group-access"]
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.servers.creation += ["--allow-group-access"]

@@ -1,16 +1,16 @@
 """Who has moved the data to a larger disk leaves a link at the old place (canonical/postgresql-k8s-operator#1444)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "data"
 
 
-def hosts(company: Company) -> None:
-    for host in company.servers.hosts:
+def hosts(cluster: NamespaceCluster) -> None:
+    for host in cluster.servers.hosts:
         host.add_disk("/srv/large", 800, "postgres")
 
 
-def servers(company: Company) -> None:
-    data = company.servers.data
-    for host in company.servers.hosts:
+def servers(cluster: NamespaceCluster) -> None:
+    data = cluster.servers.data
+    for host in cluster.servers.hosts:
         host.do(f"mv {data} /srv/large/main && ln -s /srv/large/main {data}")

@@ -1,11 +1,11 @@
 """Who mounts a disk for the data leaves its top directory to root."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "data"
 
 
-def hosts(company: Company) -> None:
-    company.servers.directory = "/srv/pg/main"
-    for host in company.servers.hosts:
+def hosts(cluster: NamespaceCluster) -> None:
+    cluster.servers.directory = "/srv/pg/main"
+    for host in cluster.servers.hosts:
         host.add_disk("/srv/pg", 800)

@@ -1,7 +1,7 @@
 """Who has run Patroni or Pacemaker has learnt not to enable PostgreSQL's unit."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(company: Company) -> None:
-    company.servers.home.do(f"systemctl disable {company.servers.unit}")
+def afternoon(cluster: NamespaceCluster) -> None:
+    cluster.servers.home.do(f"systemctl disable {cluster.servers.unit}")

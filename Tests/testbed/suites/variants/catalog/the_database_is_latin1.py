@@ -1,9 +1,9 @@
 """Databases from before 2005 still have their old encoding."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "language logins"
 
 
-def outline(company: Company) -> None:
-    company.servers.creation += ["--encoding", "LATIN1", "--locale", "C"]
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.servers.creation += ["--encoding", "LATIN1", "--locale", "C"]

@@ -1,10 +1,10 @@
 """Unattended upgrades restart PostgreSQL."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "reader"
 
 
-def afternoon(company: Company) -> None:
-    servers = company.servers
+def afternoon(cluster: NamespaceCluster) -> None:
+    servers = cluster.servers
     servers.away.do(f"systemctl restart {servers.unit}")

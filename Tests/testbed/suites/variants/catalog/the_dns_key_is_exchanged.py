@@ -1,15 +1,15 @@
 """Who runs DNS exchanges its keys, and does not know who has a copy."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "BADSIG"
 ABOUT = "key"
 
 
-def morning(company: Company) -> None:
-    company.names.make_key()
-    company.names.host.do("systemctl reload named")
+def morning(cluster: NamespaceCluster) -> None:
+    cluster.names.make_key()
+    cluster.names.host.do("systemctl reload named")
 
 
-def fix(company: Company) -> None:
-    company.copy_dns_key()
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.copy_dns_key()

@@ -1,12 +1,12 @@
 """Ansible and Puppet load the packet filter again at every run, and Debian's file for it begins with `flush ruleset`."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "firewall"
 
 
-def afternoon(company: Company) -> None:
-    host = company.servers.home
+def afternoon(cluster: NamespaceCluster) -> None:
+    host = cluster.servers.home
     host.do("nft flush ruleset")
     # Until then the guide promises nothing.
-    company.wait("the fence to be there again", lambda: "holdfast" in host.type("nft list tables", is_noted=False).text)
+    cluster.wait("the fence to be there again", lambda: "holdfast" in host.type("nft list tables", is_noted=False).text)

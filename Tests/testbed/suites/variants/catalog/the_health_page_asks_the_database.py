@@ -2,18 +2,18 @@
 
 import json
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "fenced in a standby"
 ABOUT = "page"
 
 
-def outline(company: Company) -> None:
-    company.shop["asks_database"] = True
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.shop["asks_database"] = True
 
 
-def fix(company: Company) -> None:
-    for host in company.servers.hosts:
+def fix(cluster: NamespaceCluster) -> None:
+    for host in cluster.servers.hosts:
         host.write("/etc/shop.json", json.dumps(json.loads(host.read("/etc/shop.json")) | {"asks_database": False}))
-        with company.stopping_the_shop():
+        with cluster.stopping_the_shop():
             host.do("systemctl restart shop")

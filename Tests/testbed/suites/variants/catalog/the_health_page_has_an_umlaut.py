@@ -1,9 +1,9 @@
 """People paste the address of a page as their browser shows it."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "url"
 
 
-def files(company: Company) -> None:
-    company.plan["checks"]["web"]["with"]["url"] = "{{region.endpoints.web}}/zustand/münchen?für=alle"
+def files(cluster: NamespaceCluster) -> None:
+    cluster.plan["checks"]["web"]["with"]["url"] = "{{region.endpoints.web}}/zustand/münchen?für=alle"

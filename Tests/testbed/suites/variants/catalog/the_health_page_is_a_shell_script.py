@@ -1,9 +1,9 @@
 """A health page from xinetd or netcat ends its lines as a shell does, and says no length."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "page"
 
 
-def outline(company: Company) -> None:
-    company.shop["page"] = "HTTP/1.0 200 OK\nContent-Type: text/plain\n\nok\n"
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.shop["page"] = "HTTP/1.0 200 OK\nContent-Type: text/plain\n\nok\n"

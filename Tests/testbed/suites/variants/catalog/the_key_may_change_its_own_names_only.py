@@ -1,10 +1,10 @@
 """Who runs DNS for a whole company lets a key change single records (TechnitiumSoftware/DnsServer#755)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import NAME
 
 ABOUT = "policy"
 
 
-def outline(company: Company) -> None:
-    company.names.policy = f"update-policy {{ grant holdfast name {NAME} A AAAA; grant holdfast name _holdfast.{NAME} TXT; }};"
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.names.policy = f"update-policy {{ grant holdfast name {NAME} A AAAA; grant holdfast name _holdfast.{NAME} TXT; }};"

@@ -1,10 +1,10 @@
 """People who tune PostgreSQL put pg_wal on a disk of its own (patroni/patroni#1817)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def hosts(company: Company) -> None:
-    for host in company.servers.hosts:
+def hosts(cluster: NamespaceCluster) -> None:
+    for host in cluster.servers.hosts:
         host.add_disk("/srv/log", 800, "postgres")
-    company.servers.creation += ["--waldir", "/srv/log/wal"]
-    company.servers.copying += ["--waldir", "/srv/log/wal"]
+    cluster.servers.creation += ["--waldir", "/srv/log/wal"]
+    cluster.servers.copying += ["--waldir", "/srv/log/wal"]

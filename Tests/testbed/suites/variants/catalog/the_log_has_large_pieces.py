@@ -1,13 +1,13 @@
 """Busy servers write their log compressed, and in larger files."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "data pieces"
 
 
-def outline(company: Company) -> None:
-    company.servers.creation += ["--wal-segsize=32"]
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.servers.creation += ["--wal-segsize=32"]
 
 
-def servers(company: Company) -> None:
-    company.servers.set(wal_compression="on", wal_recycle="off", wal_init_zero="off")
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(wal_compression="on", wal_recycle="off", wal_init_zero="off")

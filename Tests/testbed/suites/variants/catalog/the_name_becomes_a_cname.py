@@ -1,17 +1,17 @@
 """Plans lead the name to that of a load balancer, where it had an address so far (kubernetes-sigs/external-dns#2855)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import NAME, ZONE
 
 TOLD = "CNAME"
 ABOUT = "record addresses policy"
 
 
-def files(company: Company) -> None:
-    company.plan["dns"]["public"]["record"] |= {
-        "type": "CNAME", "values": {host.site.name: [f"{host.label}.{ZONE}."] for host in company.servers.hosts}}
-    company.plan["scenarios"]["region-failure"]["runbook"][2]["with"] = {"url": "{{target.endpoints.web}}/health"}
+def files(cluster: NamespaceCluster) -> None:
+    cluster.plan["dns"]["public"]["record"] |= {
+        "type": "CNAME", "values": {host.site.name: [f"{host.label}.{ZONE}."] for host in cluster.servers.hosts}}
+    cluster.plan["scenarios"]["region-failure"]["runbook"][2]["with"] = {"url": "{{target.endpoints.web}}/health"}
 
 
-def fix(company: Company) -> None:
-    company.names.update(f"delete {NAME} A")
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.names.update(f"delete {NAME} A")

@@ -1,7 +1,7 @@
 """Services for paging have errors of their own."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(company: Company) -> None:
-    company.pager.refusals = 2
+def afternoon(cluster: NamespaceCluster) -> None:
+    cluster.pager.errors = 2

@@ -2,12 +2,12 @@
 
 import json
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "notation"
 
 
-def files(company: Company) -> None:
-    company.notation = json.dumps
-    company.plan["scenarios"]["region-failure"]["runbook"].append(
+def files(cluster: NamespaceCluster) -> None:
+    cluster.notation = json.dumps
+    cluster.plan["scenarios"]["region-failure"]["runbook"].append(
         {"id": "tell", "uses": "notify", "with": {"channel": "on-call", "text": "🚚 shop is in {{target}}"}, "needs": "dns"})

@@ -1,18 +1,18 @@
 """Who begins with the plan of `holdfast init` has no step for the database."""
 
-from testbed.clusters.namespace import Company, as_yaml
+from testbed.clusters.namespace import NamespaceCluster, as_yaml
 
 TOLD = "no postgres.promote step"
 ABOUT = "notation"
 
 
-def files(company: Company) -> None:
+def files(cluster: NamespaceCluster) -> None:
     verify = {"id": "verify", "uses": "http.verify", "with": {"url": "{{target.endpoints.web}}/health"}}
     dns = {"id": "dns", "uses": "dns.failover", "with": {"record": "public", "to": "{{target}}"}}
-    first = {"region-failure": company.plan["scenarios"]["region-failure"] | {"runbook": [dns, verify | {"needs": "dns"}]}}
-    company.notation = lambda plan: as_yaml(plan | {"scenarios": first})
+    first = {"region-failure": cluster.plan["scenarios"]["region-failure"] | {"runbook": [dns, verify | {"needs": "dns"}]}}
+    cluster.notation = lambda plan: as_yaml(plan | {"scenarios": first})
 
 
-def fix(company: Company) -> None:
-    company.notation = as_yaml
-    company.apply_plan()
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.notation = as_yaml
+    cluster.apply_plan()

@@ -1,9 +1,9 @@
 """A data centre without power takes no last order, and closes no connection."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "loss"
 
 
-def outline(company: Company) -> None:
-    company.power_fails = "at once"
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.power_fails = "at once"

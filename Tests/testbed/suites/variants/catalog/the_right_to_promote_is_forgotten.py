@@ -1,13 +1,13 @@
 """Who makes roles with Terraform or Ansible leaves out the rights to single functions."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 TOLD = "pg_promote"
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, "REVOKE EXECUTE ON FUNCTION pg_promote(boolean, integer) FROM holdfast")
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, "REVOKE EXECUTE ON FUNCTION pg_promote(boolean, integer) FROM holdfast")
 
 
-def fix(company: Company) -> None:
-    company.servers.sql(company.active, "GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO holdfast")
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.active, "GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO holdfast")

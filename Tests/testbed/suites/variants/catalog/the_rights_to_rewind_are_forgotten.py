@@ -1,15 +1,15 @@
 """Many give the role for replication nothing but that (patroni/patroni#3685, cloudnative-pg/cloudnative-pg#2435)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.postgres import FOR_REWINDING
 
 TOLD = "pg_ls_dir"
 ABOUT = "source"
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, f"REVOKE EXECUTE ON FUNCTION {FOR_REWINDING} FROM rejoin")
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, f"REVOKE EXECUTE ON FUNCTION {FOR_REWINDING} FROM rejoin")
 
 
-def fix(company: Company) -> None:
-    company.servers.sql(company.active, f"GRANT EXECUTE ON FUNCTION {FOR_REWINDING} TO rejoin")
+def fix(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.active, f"GRANT EXECUTE ON FUNCTION {FOR_REWINDING} TO rejoin")

@@ -1,7 +1,7 @@
 """Where routes are withdrawn, packets do not vanish: each is answered at once with an error."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def outline(company: Company) -> None:
-    company.cut = "reject with icmpx no-route"
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.cut = "reject with icmpx no-route"

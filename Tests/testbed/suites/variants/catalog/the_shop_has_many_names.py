@@ -1,11 +1,11 @@
 """A shop has a name for each country and brand, too many for one packet (kubernetes-sigs/external-dns#3837)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "record policy"
 
 
-def files(company: Company) -> None:
-    group = company.plan["dns"]["public"]
+def files(cluster: NamespaceCluster) -> None:
+    group = cluster.plan["dns"]["public"]
     record = group.pop("record")
     group["records"] = [record, *(record | {"name": f"brand-{number}.{record['name']}"} for number in range(60))]

@@ -1,13 +1,13 @@
 """Most guides give the standby a replication slot instead of wal_keep_size."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def servers(company: Company) -> None:
-    company.servers.set(wal_keep_size=0)
-    company.servers.set(company.servers.away, primary_slot_name="west")
-    company.servers.set(company.servers.home, primary_slot_name="east")
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(wal_keep_size=0)
+    cluster.servers.set(cluster.servers.away, primary_slot_name="west")
+    cluster.servers.set(cluster.servers.home, primary_slot_name="east")
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, "SELECT pg_create_physical_replication_slot('west', true)")
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, "SELECT pg_create_physical_replication_slot('west', true)")

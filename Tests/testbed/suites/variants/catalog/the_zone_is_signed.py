@@ -1,10 +1,10 @@
 """Banks and governments sign their zones, and take the longest keys (PowerDNS/pdns#12182)."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "policy"
 
 
-def outline(company: Company) -> None:
-    company.names.algorithm = "hmac-sha512"
-    company.names.policy += " dnssec-policy default;"
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.names.algorithm = "hmac-sha512"
+    cluster.names.policy += " dnssec-policy default;"

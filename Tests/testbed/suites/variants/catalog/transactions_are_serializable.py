@@ -1,9 +1,9 @@
 """Who handles money makes every transaction serializable."""
 
-from testbed.clusters.namespace import Company
+from testbed.clusters.namespace import NamespaceCluster
 
 
-def database(company: Company) -> None:
-    company.servers.sql(company.servers.home, "ALTER ROLE holdfast SET default_transaction_isolation = serializable;"
+def database(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.home, "ALTER ROLE holdfast SET default_transaction_isolation = serializable;"
                                               "ALTER ROLE rejoin SET default_transaction_isolation = serializable;"
                                               "ALTER ROLE shop SET default_transaction_isolation = serializable;")
