@@ -1,7 +1,7 @@
 """Speaks as a bucket of S3 does, from memory, as far as restores and manifests need: bucket.py PORT KEYS LOST MILLISECONDS.
 
 It has so many keys. LOST of them, evenly spread, were deleted or overwritten ten minutes ago, in turn. Each answer comes after so many
-milliseconds. GET /left tells how many are still lost. It checks no signatures, so that it is no bottleneck.
+milliseconds. GET /left returns how many are still lost. It checks no signatures, so that it is no bottleneck.
 """
 import asyncio
 import re

@@ -1,6 +1,6 @@
 """Many agents of a region that report to one controller that all is up, in one process (agents.c).
 
-They are only for measuring controllers: they guard nothing, and look at nothing.
+They are only for measuring controllers: they guard nothing, and probe nothing.
 """
 
 import json

@@ -68,8 +68,8 @@ def prepare(lab: Any, applications: int, every: str = "5s") -> dict[str, int]:
     lab.cluster.more_fences = dict.fromkeys(priorities, FENCE)
     lab.cluster.equipment = {region.name: f"unit: {UNIT}\n" for region in SERVING}
     lab.open_shop()
-    with ThreadPoolExecutor(3) as people:
-        list(people.map(lambda name: begin(lab, name, priorities[name], every), priorities))
+    with ThreadPoolExecutor(3) as operators:
+        list(operators.map(lambda name: begin(lab, name, priorities[name], every), priorities))
     lab.journal.start()
     lab.wait("all regions to be seen", PATIENCE, lambda: all(
         region.get("verdict") == "healthy" for one in lab.ask("status")["applications"] for region in one["regions"]))

@@ -97,7 +97,7 @@ def measure(chosen: argparse.Namespace) -> tuple[dict[str, Any], Callable[[dict[
             }
             print(f"{lost}: {found[str(lost)]}", file=sys.stderr, flush=True)
         memory = {str(keys): run(own, keys, 1000, 0) for keys in (10_000, 100_000, 1_000_000) if keys <= chosen.listed}
-    return {"answers_after_ms": pause, "restored": found, "listed": memory}, tell
+    return {"answers_after_ms": pause, "restored": found, "listed": memory}, report
 
 
 SETTINGS = """
@@ -115,7 +115,7 @@ services:
 """
 
 
-def tell(facts: dict[str, Any]) -> None:
+def report(facts: dict[str, Any]) -> None:
     print(f"\neach request is answered after {facts['answers_after_ms']} ms\n"
           f"  {'':<44}{'seconds':>10}{'processor':>12}{'memory':>12}{'times':>8}")
     for lost, found in facts["restored"].items():

@@ -63,10 +63,10 @@ def measure(chosen: argparse.Namespace) -> tuple[dict[str, Any], Callable[[dict[
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     with pressure.disk() as disk, pressure.memory_cgroup(chosen.memory) as cgroup:
         options = [f"--{name}={getattr(chosen, name)}" for name in ("seconds", "load", "memory", "blocklist")]
-        return apart(chosen, "overload.py", *options, "--disk", disk, *(["--cgroup", cgroup] if cgroup else [])), tell
+        return apart(chosen, "overload.py", *options, "--disk", disk, *(["--cgroup", cgroup] if cgroup else [])), report
 
 
-def tell(facts: dict[str, Any]) -> None:
+def report(facts: dict[str, Any]) -> None:
     memory = f"{facts['memory_mb']} MB of memory" if facts["memory_mb"] else "no memory pressure"
     print(f"\n{facts['seconds']} s with {facts['load']} busy loops, {memory} and a blocklist of {facts['blocklist']} addresses")
     for name, words in FIGURES.items():

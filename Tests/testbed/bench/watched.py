@@ -27,7 +27,7 @@ TURNS = [True, False, False, True] * 2
 MOVES_A_TURN = 4
 #: In seconds, for the console to catch up or for its last question to be answered.
 BETWEEN_TURNS = 5
-#: In seconds. A move that is refused, or is not done by then, counts with this, and is told.
+#: In seconds. A move that is refused, or is not done by then, counts with this, and is reported.
 LONGEST_MOVE = 20.0
 PAINTED = "return performance.getEntriesByName('first-contentful-paint')[0]?.startTime"
 ANSWERED = "const one = performance.getEntriesByType('navigation')[0]; return one.responseEnd - one.requestStart"
@@ -115,7 +115,7 @@ def move(lab: Any, console: Console, applications: list[str]) -> dict[str, Any]:
 
 
 def fail_over(lab: Any, application: str) -> float:
-    """Seconds from the order to the end of its runbook."""
+    """Seconds from the command to the end of its runbook."""
     ordered = time.time()
     if lab.order("failover", application, "--no-follow").code != DONE:
         return LONGEST_MOVE

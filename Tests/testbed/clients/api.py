@@ -28,7 +28,7 @@ class Reply:
 
 class API:
     def __init__(self, world: Any, *options: str, of: Any = None) -> None:
-        """With `of` it is told of that one controller only."""
+        """With `of` it knows that one controller only."""
         log = world.directory / f"api-{os.urandom(2).hex()}.log"
         command = world.cluster.tool.command("api", "--listen", "127.0.0.1:0", *options, of=of)
         self.program = Program(command, log, world.directory, is_read=True)

@@ -83,7 +83,7 @@ class Browser:
         return self.wait_for(f"'{label}' to press", lambda: self.driver.find_element("xpath", path))
 
     def press(self, label: str) -> None:
-        # In one go: between a look and a press, a busy machine can make the page stale and its buttons dead.
+        # In one go: between a check and a press, a busy machine can make the page stale and its buttons dead.
         code = "return !arguments[0].disabled && (arguments[0].click(), true)"
         self.wait_for(f"'{label}' to be pressed", lambda: self.script(code, self.control(label)))
 

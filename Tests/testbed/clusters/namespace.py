@@ -24,7 +24,7 @@ from testbed.support.claims import wait_for
 SITES = [("us-east-1", "east", "192.0.2.0/24", "2001:db8:1::/64"), ("us-west-2", "west", "198.51.100.0/24", "2001:db8:2::/64"),
          ("eu-west-1", "witness", "203.0.113.0/25", "2001:db8:3::/64"), ("outside", "outside", "203.0.113.128/25", "2001:db8:4::/64")]
 PLAN_FILE = "acme/shop.yaml"
-#: Shorter than by default, so that a day takes a minute.
+#: Shorter than by default, so that a run takes a minute.
 DETECTION = {"confirm": "3s", "recover": "3s", "lease": {"ttl": "5s"}}
 CHECK_TIMES = {"web": {"every": "500ms", "timeout": "1s"}, "db": {"every": "2s"}, "replica-lag": {"every": "2s"}}
 
@@ -51,18 +51,18 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         #: What stands in /etc/holdfast of each host besides its bundle: agent.yaml, and connection strings.
         self.agent_files: dict[NamespaceHost, dict[str, Any]] = {}
         self.logins: dict[NamespaceHost, dict[str, str]] = {}
-        #: How people write a plan, and what their editor makes of a text.
+        #: How operators write a plan, and what their editor makes of a text.
         self.notation: Callable[[Any], str] = as_yaml
         self.editor: Callable[[str], str] = str
         #: How the region is lost: what the router does with packets to it, and when its hosts lose their power, if ever.
         self.cut, self.power_fails = "drop", "later"
-        #: When people have stopped the shop themselves.
+        #: When operators have stopped the shop themselves.
         self.maintenance: list[tuple[float, float]] = []
         #: All that Holdfast has said on terminals.
         self.said: list[str] = []
         install_programs(binaries, directory)
 
-    # The steps of the set-up; habits have their moments between them
+    # The steps of the set-up; variants have their moments between them
 
     def install_hosts(self) -> None:
         for name, value in {"all/forwarding": 1, "default/accept_dad": 0}.items():
@@ -93,7 +93,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         primary.sql(postgres.SHOP)
 
     def draft_files(self) -> None:
-        """`holdfast init`, the bundles, and what the guide has people add to them."""
+        """`holdfast init`, the bundles, and what the guide has operators add to them."""
         regions = zip(("active", "standby", "witness"), self.regions, strict=True)
         places = " ".join(f"--{role} {site.name}={','.join(host.known for host in site.hosts)}" for role, site in regions)
         self.desk.do(f"holdfast init acme --application shop --operator ada --controllers 1 {places} --writes {self.servers.port} "
@@ -138,7 +138,7 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
         if host in self.servers.hosts:
             host.serve("shop", SHOP_COMMAND)
 
-    # What people do
+    # What operators do
 
     def save_plan(self) -> None:
         self.desk.write(f"/srv/{PLAN_FILE}", self.editor(self.notation(self.plan)))
@@ -197,11 +197,11 @@ class NamespaceCluster(TestCluster[NamespaceHost]):
 
     @contextmanager
     def stopping_the_shop(self) -> Iterator[None]:
-        """Orders that are refused meanwhile are not Holdfast's doing."""
+        """Writes that are refused meanwhile are not Holdfast's doing."""
         began = time.monotonic()
         yield
         ended = time.monotonic()
-        self.wait("orders to be taken again", lambda: self.customer.last[1] > ended)
+        self.wait("writes to be taken again", lambda: self.customer.last[1] > ended)
         self.maintenance.append((began, time.monotonic()))
 
     @staticmethod

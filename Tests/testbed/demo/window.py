@@ -24,7 +24,7 @@ class Window:
         beside(self.pass_on)
 
     def open(self) -> None:
-        """In the browser of the person who has started the demo, if there is a desktop."""
+        """In the browser of the user who has started the demo, if there is a desktop."""
         if not {"DISPLAY", "WAYLAND_DISPLAY"} & set(os.environ) or "SSH_CONNECTION" in os.environ:
             return
         user = os.environ.get("SUDO_USER")

@@ -19,7 +19,7 @@ class AWS:
 
     def __init__(self, directory: Path) -> None:
         self.endpoint = f"http://{WITNESS.address}:{PORT}"
-        # Held from an order until its answer.
+        # Held from a request until its answer.
         self.turn = threading.Lock()
         python, script = ROOT / ".build/python/bin/python3", ROOT / "Tests/TestSupport/aws.py"
         command = ["nsenter", f"--net={WITNESS.network}", str(python), str(script), str(PORT), WITNESS.address]
@@ -34,7 +34,7 @@ class AWS:
     def read(self) -> str:
         return self.process.stdout.readline() if self.process.stdout else ""
 
-    def order(self, *words: str) -> str:
+    def request(self, *words: str) -> str:
         """What Tests/TestSupport/aws.py understands."""
         with self.turn:
             if self.process.stdin:
@@ -47,5 +47,5 @@ class AWS:
 
     def call(self, service: str, operation: str, **parameters: Any) -> dict[str, Any]:
         """Does what boto3 does, as a user who may do everything; `SERVICE@REGION` is the one of another region."""
-        answer: dict[str, Any] = json.loads(self.order("CALL", service, operation, json.dumps(parameters)))
+        answer: dict[str, Any] = json.loads(self.request("CALL", service, operation, json.dumps(parameters)))
         return answer

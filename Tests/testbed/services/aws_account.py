@@ -29,7 +29,7 @@ def fill(aws: AWS, directory: Path) -> list[str]:
     addresses = {NAME: EAST, STATIC: WITNESS} | {api(region): region for region in SERVING}
     spare = aws.call("cloudfront", "get_distribution", Id=distributions[1])["Distribution"]["DomainName"]
     records = [*(f"{name}. A 2 {region.address}" for name, region in addresses.items()), f'_{STATIC}. TXT 2 "{spare}"']
-    zone = aws.order("ZONE", NAME, "public", *records)
+    zone = aws.request("ZONE", NAME, "public", *records)
     threading.Thread(target=serve_zone, args=[aws, zone, directory], daemon=True).start()
     return distributions
 
@@ -54,15 +54,15 @@ def objects(aws: AWS, region: Region, directory: Path) -> None:
     """Each bucket is copied elsewhere."""
     bucket = BUCKETS[region.name]
     artifacts = bucket.replace("assets", "artifacts")
-    aws.order("KEEP", bucket)
-    aws.order("KEEP", artifacts)
+    aws.request("KEEP", bucket)
+    aws.request("KEEP", artifacts)
     file = directory / "asset"
     file.write_text("body {}")
     for key in KEYS:
-        aws.order("PUT", f"{bucket}/assets/{key}", "180", str(file))
+        aws.request("PUT", f"{bucket}/assets/{key}", "180", str(file))
     rule = {"ID": "all", "Status": "Enabled", "Prefix": "", "Destination": {"Bucket": "arn:aws:s3:::printapp-copies"}}
     if region is EAST:
-        aws.order("KEEP", "printapp-copies")
+        aws.request("KEEP", "printapp-copies")
     for name in bucket, artifacts:
         aws.call("s3", "put_bucket_replication", Bucket=name, ReplicationConfiguration={
             "Role": "arn:aws:iam::123456789012:role/function", "Rules": [rule]})
@@ -117,11 +117,11 @@ def api(region: Region) -> str:
 
 def serve_zone(aws: AWS, zone: str, directory: Path) -> None:
     """What Route 53's name servers do: BIND says what the zone has."""
-    told: list[str] = []
+    published: list[str] = []
     while True:
-        records = json.loads(aws.order("ANSWERS", zone))
-        if records != told:
-            names = {line.split()[0] for line in [*told, *records]}
+        records = json.loads(aws.request("ANSWERS", zone))
+        if records != published:
+            names = {line.split()[0] for line in [*published, *records]}
             lines = [f"update delete {name} {kind}" for name in names for kind in ("A", "TXT")]
             sets = [line.split(" ", 3) for line in records]
             addresses = {name: (ttl, values) for name, kind, ttl, values in sets if kind == "A"}
@@ -130,5 +130,5 @@ def serve_zone(aws: AWS, zone: str, directory: Path) -> None:
                     ttl, values = addresses[values.split()[0]]
                 lines += [f"update add {name} {ttl} {kind} {value}" for value in values.split("|")]
             run("nsupdate", "-k", directory / nameserver.KEY_FILE, input="\n".join([f"server {PRIMARY}", *lines, "send", ""]))
-            told = records
+            published = records
         time.sleep(0.3)

@@ -1,4 +1,4 @@
-"""The shop on a database's host: a page for checks, orders of customers, and a job that orders all the time, which no cut hides.
+"""The shop on a database's host: a page for checks, writes of customers, and a job that writes all the time, which no cut hides.
 
 Run as a program, with /etc/shop.json. Each line of /srv/orders.log is one try, by the clock that all hosts share.
 """
@@ -51,7 +51,7 @@ class Counter:
             return "closed"
         return "taken"
 
-    def order(self, name: str) -> bool:
+    def write(self, name: str) -> bool:
         asked = time.monotonic()
         outcome = self.ask("INSERT INTO orders (id, note) VALUES (%s, %s) ON CONFLICT DO NOTHING", name, "Jörg's \\ \"poster\"\n")
         os.write(LOG, f"{name} {asked:.4f} {time.monotonic():.4f} {outcome}\n".encode())
@@ -66,7 +66,7 @@ class Handler(socketserver.StreamRequestHandler):
         while self.rfile.readline().strip():
             pass
         if method == "POST":
-            self.answer(self.counter.order(path.removeprefix("/order/")))
+            self.answer(self.counter.write(path.removeprefix("/order/")))
         elif SETTINGS["asks_database"]:
             self.answer(self.counter.ask("SELECT 1") == "taken")
         else:
@@ -94,7 +94,7 @@ def main() -> None:
         threading.Thread(target=server.serve_forever, daemon=True).start()
     job, began = Counter(), time.monotonic_ns()
     for number in count():
-        job.order(f"job-{socket.gethostname()}-{began}-{number}")
+        job.write(f"job-{socket.gethostname()}-{began}-{number}")
         time.sleep(PERIOD)
 
 

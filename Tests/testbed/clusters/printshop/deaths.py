@@ -24,7 +24,7 @@ class Deaths:
     MOST = 12
 
     def __init__(self, cluster: Cluster, names: list[str], files: str, writes: int, progress: Callable[[], int]) -> None:
-        """`files` is part of the paths that count, and `writes` how many a life may have; `progress` tells how far all has come."""
+        """`files` is part of the paths that count, and `writes` how many a life may have; `progress` returns how far all has come."""
         self.units, self.names, self.files, self.progress = cluster.units, names, files, progress
         self.writes = writes
         self.environment = cluster.environment

@@ -1,6 +1,6 @@
 # The plan of the print shop: deploy/examples/printapp.yaml with addresses of its own, and with times that programs keep on a
 # machine that is busy with other things. With shorter times, agents are fenced there now and then, and rightly.
-# /WORLD stands for the temporary directory of the world that runs it.
+# /WORLD stands for the temporary directory of the test cluster that runs it.
 version: 1
 application: printapp
 

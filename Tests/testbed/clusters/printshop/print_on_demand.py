@@ -32,7 +32,7 @@ case $* in *test:smoke*) for url; do :; done; exec curl -fsS --noproxy '*' --max
 
 @dataclass
 class Shop:
-    """All that stories need besides the world."""
+    """All that scenarios need besides the test cluster."""
 
     aws: AWS
     postgres: Postgres
@@ -69,15 +69,15 @@ def begin(world: World) -> Shop:
     world.apply_plan(text)
     world.watch_until_ready()
     for fault in "throttled", "late":
-        aws.order("FAULT", fault, "1000000")
+        aws.request("FAULT", fault, "1000000")
     threading.Thread(target=approve_all, args=[world], daemon=True).start()
     return Shop(aws, postgres, world.directory)
 
 
-# The files of deploy/examples, in this world
+# The files of deploy/examples, in this test cluster
 
 def plan(aws: AWS, distributions: list[str]) -> str:
-    """With times that programs keep on a busy machine, no one to be told, and drills that only people start."""
+    """With times that programs keep on a busy machine, no one to be notified, and drills that only operators start."""
     text = (EXAMPLES / "print-on-demand.yaml").read_text()
     detection = PLAN[PLAN.index("detection:"):PLAN.index("\nchecks:")]
     place = f'endpoint: "{aws.endpoint}", '
@@ -128,13 +128,13 @@ def allow_what_the_plan_needs(world: World, aws: AWS, file: Path) -> None:
     options = [option for region in SERVING for option in ("--agent", str(world.directory / f"{region.agents[0]}.yaml"))]
     printed = json.loads(world.cluster.tool.run("plan", "iam", str(file), *options, "--output", "json"))
     for region, one in zip((WITNESS, *SERVING), printed, strict=True):
-        aws.order("POLICY", region.address, json.dumps(one["policy"]))
+        aws.request("POLICY", region.address, json.dumps(one["policy"]))
 
 
-# What people do, and what must come of it
+# What operators do, and what must come of it
 
 def approve_all(world: World) -> None:
-    """A person who agrees to what scenarios ask."""
+    """An operator who agrees to what scenarios ask."""
     while True:
         for one in world.journal.all("question.asked", lambda fields: "scenario" in fields["subject"]):
             if not world.journal.all("question.answered", lambda fields, one=one: fields["question"] == one["id"]):
@@ -176,7 +176,7 @@ def expect_served(world: World, shop: Shop, region: Region) -> None:
 
 
 def expect_nothing_refused(shop: Shop) -> None:
-    refusals = json.loads(shop.aws.order("REFUSALS"))
+    refusals = json.loads(shop.aws.request("REFUSALS"))
     expect(not refusals, f"every request is as AWS's models and the printed policies allow it: {sorted(set(refusals))}")
 
 
@@ -193,5 +193,5 @@ def distribution(aws: AWS) -> str:
     raise Failure(f"{STATIC} leads to no distribution")
 
 
-def order(world: World, *words: str) -> None:
+def command(world: World, *words: str) -> None:
     world.order(*words).must_be(DONE)

@@ -20,7 +20,7 @@ class RDS(threading.Thread):
     def run(self) -> None:
         replicas = {WEST.name}
         while True:
-            sources = json.loads(self.aws.order("SOURCES"))
+            sources = json.loads(self.aws.request("SOURCES"))
             for region in SERVING:
                 is_replica = bool(sources.get(INSTANCES[region.name]))
                 if is_replica and region.name not in replicas:

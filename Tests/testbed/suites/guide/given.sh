@@ -42,7 +42,7 @@ execution() { ask '[.[] | select(.state != "failed")][-1].id' executions; }
 holdfast-agent() { command holdfast-agent "$@" --config "$HOLDFAST_LAB/east-1.yaml"; }
 holdfast-controller() { command holdfast-controller "$@" --config "$HOLDFAST_LAB/c1.yaml"; }
 
-# The plan of the laboratory, with a person, a channel and drills such as the guide has.
+# The plan of the laboratory, with a contact, a channel and drills such as the guide has.
 plan() {
     holdfast plan show printapp | sed '/^scenarios:$/r /dev/fd/3' 3<<'END'
   restore-test:
@@ -72,12 +72,12 @@ begin() {
 
 # The application is active in that region, and can leave it.
 at() {
-    local -A orders=([us-east-1]=failback [us-west-2]=switchover)
+    local -A moves=([us-east-1]=failback [us-west-2]=switchover)
     is_there() { ask ".applications[0].activeRegion == \"$1\"" status; }
-    is_there "$1" || wait_for holdfast "${orders[$1]}" printapp --reason "for the next command"
+    is_there "$1" || wait_for holdfast "${moves[$1]}" printapp --reason "for the next command"
     wait_for is_there "$1"
-    unset "orders[$1]"
-    wait_for holdfast "${orders[@]}" printapp --dry-run --reason "for the next command"
+    unset "moves[$1]"
+    wait_for holdfast "${moves[@]}" printapp --dry-run --reason "for the next command"
 }
 
 # The plan and the files of agents that the guide has for AWS.
@@ -98,7 +98,7 @@ used_again() {
 # What `holdfast init` asks for; it offers an answer to the other questions itself.
 answers() { printf '%s\n' asked shop a=10.1.0.5,10.1.0.6 b=10.2.0.5,10.2.0.6 c=10.3.0.5,10.3.0.6 '' '' '' '' '' '' '' '' '' '' ''; }
 
-# A person is asked something, which is an incident until it is answered.
+# An operator is asked something, which is an incident until it is answered.
 asked() {
     is_open() { ask '.[-1].id // empty' incidents; }
     # The incident of an earlier question may have been resolved by hand.
@@ -108,7 +108,7 @@ asked() {
     wait_for is_open
 } >/dev/null
 
-# A move waits for people because its step `redeploy` has failed.
+# A move waits for an operator because its step `redeploy` has failed.
 stuck() {
     at us-east-1
     local step='{id: redeploy, uses: http.verify, with: {url: "http://192.0.2.10/none"}, needs: verify-public}'
@@ -120,7 +120,7 @@ stuck() {
     wait_for ask '.[-1].state == "waitingForPerson"' executions
 }
 
-# Nothing waits for people.
+# Nothing waits for an operator.
 free() {
     for open in $(ask '.openExecutions[].id' status); do holdfast executions abort "$open" --reason "for the next command"; done
     wait_for holdfast plan apply plan.yaml --reason "for the next command"

@@ -26,8 +26,8 @@ NAMES = {
     r"--agents 10+\b": "--agents 50",
 }
 
-#: A terminal in which a person presses q.
-LOOKS = "press_q | script --quiet --return --command '{}' /dev/null"
+#: A terminal in which a user presses q.
+QUITS = "press_q | script --quiet --return --command '{}' /dev/null"
 #: The shell around a command ({}) that begins so; the longest beginning counts.
 WAYS = {
     "deploy/bench": "deploy/lab down; {}",
@@ -35,12 +35,12 @@ WAYS = {
     "deploy/bench --output json": "deploy/lab down; {} --agents 50",
     "deploy/bench overload": "deploy/lab down; {} --seconds 10 --load 4",
     "deploy/bench postgres --against": "deploy/lab down; {} --runs 1",
-    "deploy/demo": LOOKS,
+    "deploy/demo": QUITS,
     "deploy/demo --once": "{}",
     "deploy/lab": "lab; {}",
     "deploy/lab --binaries": "deploy/lab down; {}",
     "deploy/lab resume": "lab; deploy/lab pause c1; {}",
-    # If the last order has not reached the standby, it ends with the command that keeps it.
+    # If the last write has not reached the standby, it ends with the command that keeps it.
     "deploy/lab shell us-east-1 holdfast-agent database rejoin":
         'replaced; said=$({}) || deploy/lab shell us-east-1 $(echo "$said" | tail -n 1)',
     "deploy/lab soak": "deploy/lab down; {}",
@@ -69,7 +69,7 @@ WAYS = {
     "holdfast plan lint FILE": "cp plan.yaml FILE; {}",
     "holdfast ready": "wait_for holdfast ready; {}",
     "holdfast reject": "asked; {}",
-    "holdfast status --watch": LOOKS,
+    "holdfast status --watch": QUITS,
     "holdfast switchover": "at us-east-1; {}",
 }
 
@@ -81,7 +81,7 @@ NOT_RUN = {
     "deploy/package": "deploy/package.d/test --from-clone runs it",
     "deploy/package.d/test": "deploy/prove runs it",
     "deploy/end-to-end": "deploy/prove runs all scenarios",
-    "deploy/habits": "deploy/prove runs thirty worlds, and all troubles",
+    "deploy/habits": "deploy/prove runs thirty sets of variants, and all incident tests",
     "deploy/lab test": "deploy/prove runs all scenarios",
     "holdfast add-controllers": "deploy/package.d/test does it, on hosts with systemd",
     "holdfast break-glass": "two_operators_break_the_glass_without_a_majority does it, with a controller that is stopped",
@@ -102,7 +102,7 @@ NOT_RUN = {
 }
 
 HOST = "it changes the host that it runs on; deploy/package.d/test does the same on one of its own"
-SERVER = "it is for a server that people have already"
+SERVER = "it is for a server that operators have already"
 OUTSIDE = "it needs something outside of this machine"
 SHELL = "it comes with the shell, or stands behind a command of the project"
 #: The programs of others, and why nothing is known of their words here.

@@ -44,7 +44,7 @@ class Programs:
 
     def run(self, call: list[str]) -> tuple[int, str]:
         """How it ends, and what it says."""
-        # As people do, from a terminal.
+        # As users do, from a terminal.
         command = ["script", "--quiet", "--return", "--command", shlex.join(call), "/dev/null"] if call[0] not in OWN else call
         path = f"{self.binaries}:/usr/sbin:/usr/bin:/sbin:/bin"
         environment = {"PATH": path, "HOME": str(self.directory), "HOLDFAST_CONFIG": str(self.directory / "operator.yaml"),
@@ -68,7 +68,7 @@ class Programs:
         return answer if not is_mention or UNKNOWN.search(answer) else None
 
     def slow_answers(self) -> list[str]:
-        """The programs of deploy that do not tell at once how they are used, or that an argument is wrong."""
+        """The programs of deploy that do not say at once how they are used, or that an argument is wrong."""
         programs = [f"deploy/{file.name}" for file in sorted(DEPLOY.iterdir())
                     if file.is_file() and file.stat().st_mode & 0o100 and file.name not in REPLACED]
         expected = {"--help": 0, "--no-such-option": USAGE}

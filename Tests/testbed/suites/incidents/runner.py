@@ -1,6 +1,6 @@
-"""A night with one trouble, and a person who has only the page and `holdfast status`. Run as day.py is: night.py BINARIES DIRECTORY TROUBLE
+"""One incident, and an on-call who has only the page and `holdfast status`. Run as lifecycle.py is: runner.py BINARIES DIRECTORY INCIDENT
 
-The person reads, repairs what the text names, and types its last line. `troubles.py` says what has to stand there.
+The on-call reads, repairs what the text names, and types its last line. `catalog.py` says what has to stand there.
 """
 
 import importlib
@@ -12,7 +12,7 @@ from testbed.clusters.namespace import NamespaceCluster
 from testbed.hosts.namespace import NamespaceHost
 from testbed.hosts.sites import Site
 from testbed.suites.variants import rules
-from testbed.suites.variants.lifecycle import Day, main
+from testbed.suites.variants.lifecycle import Lifecycle, main
 from testbed.suites.variants.rules import by_rule, hold
 from testbed.support.answer import DONE, REFUSED, Answer
 from testbed.support.programs import Failure, run
@@ -20,22 +20,22 @@ from testbed.support.programs import Failure, run
 CAN, MAYBE, CANNOT = "Customers can use", "Customers may be without", "Customers cannot use"
 
 
-class Night:
+class Incident:
     def __init__(self, cluster: NamespaceCluster) -> None:
         self.cluster, self.servers = cluster, cluster.servers
-        self.day = Day(cluster, [])
+        self.lifecycle = Lifecycle(cluster, [])
         self.home, self.away = self.servers.hosts
         self.began = 0.0
-        #: What the person has read, and when.
+        #: What the on-call has read, and when.
         self.read: list[str] = []
         self.status = ""
 
-    # The evening
+    # The set-up
 
     def draft(self) -> None:
-        """Until the files are drafted; a trouble may change them before it calls `begin`."""
+        """Until the files are drafted; an incident test may change them before it calls `begin`."""
         self.cluster.install_hosts()
-        self.day.make_servers()
+        self.lifecycle.make_servers()
         self.cluster.draft_files()
 
     def begin(self) -> None:
@@ -43,14 +43,14 @@ class Night:
         if not self.cluster.plan:
             self.draft()
         self.cluster.start()
-        self.day.daylight.begin()
+        self.lifecycle.preflight.begin()
         self.cluster.customer.start()
-        self.day.daylight.expect_ready(2)
-        self.day.wait_for_customer(0)
+        self.lifecycle.preflight.expect_ready(2)
+        self.lifecycle.wait_for_customer(0)
         self.expect_status(CAN, "all is well")
         self.began = time.monotonic()
 
-    # Faults that several troubles have
+    # Faults that several incidents have
 
     def lose(self, region: Site[NamespaceHost]) -> None:
         self.began = time.monotonic()
@@ -66,7 +66,7 @@ class Night:
     def mend_link() -> None:
         run("nft", "delete table inet link")
 
-    # What the person does
+    # What the on-call does
 
     def expect_page(self, first: str, *words: str) -> None:
         pager = self.cluster.pager
@@ -77,13 +77,13 @@ class Night:
         hold(5, page.title.startswith(first), f"a page does not begin with `{first}`: {page.text}")
 
     def expect_status(self, first: str, *words: str, command: str = "holdfast") -> None:
-        def look() -> bool:
+        def probe() -> bool:
             self.status = self.cluster.holdfast("status", is_noted=False).text.strip()
             beginning, last = self.status.partition("\n\n")[0], self.status.rpartition("\n")[2]
             return beginning.startswith(first) and all(word in beginning for word in words) and last.startswith(command)
 
         try:
-            self.cluster.wait(f"status to begin with `{first}`, name {words} and end with `{command}`", look)
+            self.cluster.wait(f"status to begin with `{first}`, name {words} and end with `{command}`", probe)
         except Failure as failure:
             raise rules.Broken(5, f"{failure}:\n{self.status}") from failure
         said = time.monotonic()
@@ -92,13 +92,13 @@ class Night:
         self.expect_truth(first, said)
 
     def expect_truth(self, first: str, said: float) -> None:
-        """The customer orders five times a second."""
+        """The customer writes five times a second."""
         customer = self.cluster.customer
         if first == CAN:
             with by_rule(5):
                 self.cluster.wait("the customer to be served, as status says", lambda: customer.last[1] > said)
         if first == CANNOT:
-            hold(5, customer.last[1] < said - 1, "status says that customers cannot order, and one has just done it")
+            hold(5, customer.last[1] < said - 1, "status says that customers cannot write, and one has just done it")
 
     def note(self, what: str, when: float, text: str) -> None:
         self.read += [f"{what}, after {when - self.began:.0f} s:", *(f"    {line}" for line in text.splitlines())]
@@ -114,12 +114,12 @@ class Night:
                 answer = host.type(answer.text.splitlines()[-1])
             return answer.must_be(DONE)
 
-    # The morning
+    # The recovery
 
     def expect_served(self, host: NamespaceHost) -> None:
         self.cluster.active, typed = host, time.monotonic()
         with by_rule(5):
-            self.day.wait_for_customer(typed)
+            self.lifecycle.wait_for_customer(typed)
         self.read.append(f"customers are served in {host.site.name} {time.monotonic() - typed:.0f} s later")
         self.began = 0
         self.expect_status(CAN)
@@ -132,15 +132,15 @@ class Night:
         for page in self.cluster.pager.pages:
             hold(5, page.title.startswith((CAN, MAYBE, CANNOT)), f"a page does not say whether customers are served: {page.text}")
             hold(5, re.fullmatch(r"(holdfast|systemctl)[^…]+", page.details[-1]), f"a page does not end with a whole command: {page.text}")
-        self.day.read_pages()
+        self.lifecycle.read_pages()
 
 
-def live(cluster: NamespaceCluster, names: list[str]) -> dict[str, str]:
-    night = Night(cluster)
-    getattr(importlib.import_module("testbed.suites.incidents.catalog"), names[0])(night)
-    night.expect_whole_pages()
-    return {"read": "\n".join(night.read)}
+def execute(cluster: NamespaceCluster, names: list[str]) -> dict[str, str]:
+    incident = Incident(cluster)
+    getattr(importlib.import_module("testbed.suites.incidents.catalog"), names[0])(incident)
+    incident.expect_whole_pages()
+    return {"read": "\n".join(incident.read)}
 
 
 if __name__ == "__main__":
-    main(live)
+    main(execute)

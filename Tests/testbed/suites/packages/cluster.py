@@ -1,6 +1,6 @@
 """Sets up six hosts with systemd by the commands that Holdfast names, and loses each; deploy/package.d/test starts this.
 
-    cluster.py DIRECTORY PACKAGES BASE [STORY]    BASE is a tree of debootstrap; STORY is `three` or `one`
+    cluster.py DIRECTORY PACKAGES BASE [SCENARIO]    BASE is a tree of debootstrap; SCENARIO is `three` or `one`
 """
 
 import ctypes
@@ -77,7 +77,7 @@ def set_up(cluster: SystemdCluster, options: str = "") -> None:
     commands = 1 + len(cluster.follow_check())
     wait_until_guarded(cluster)
     waits = pauses(cluster.home, began)
-    print(f"   {commands} commands, {time.monotonic() - began:.0f} s; orders waited {[round(one, 1) for one in waits]} s", flush=True)
+    print(f"   {commands} commands, {time.monotonic() - began:.0f} s; writes waited {[round(one, 1) for one in waits]} s", flush=True)
 
 
 def wait_until_guarded(cluster: SystemdCluster) -> None:
@@ -88,7 +88,7 @@ def wait_until_guarded(cluster: SystemdCluster) -> None:
 
 
 def pauses(host: Machine, since: float) -> list[float]:
-    """How long its shop took no order, each time that it refused one."""
+    """How long its shop took no write, each time that it refused one."""
     found, last, has_refused = [], since, False
     for one in writes(host):
         if one.answered > since and one.is_taken:
@@ -103,8 +103,8 @@ def unnoticed(host: Machine) -> Iterator[None]:
     began = time.monotonic()
     yield
     end = time.monotonic() + LEASE
-    wait_for("later orders", lambda: writes(host)[-1].answered > end)
-    expect(not pauses(host, began), f"no order is refused, but they were for {pauses(host, began)} s")
+    wait_for("later writes", lambda: writes(host)[-1].answered > end)
+    expect(not pauses(host, began), f"no write is refused, but they were for {pauses(host, began)} s")
 
 
 def stored(host: Machine) -> set[str]:
@@ -117,14 +117,14 @@ def confirmed(host: Machine) -> set[str]:
 
 def wait_until_serving(host: Machine) -> None:
     began = time.monotonic()
-    wait_for(f"orders on {host.address}", lambda: any(one.is_taken and one.answered > began for one in writes(host)[-5:]))
+    wait_for(f"writes on {host.address}", lambda: any(one.is_taken and one.answered > began for one in writes(host)[-5:]))
     wait_for("DNS", lambda: dns.ask(DESK, "shop.example.com").addresses == [host.address])
 
 
 # Three controllers from the first minute
 
 
-def a_primary_is_left_alone_until_a_person_says_so(cluster: SystemdCluster) -> None:
+def a_primary_is_left_alone_until_an_operator_says_so(cluster: SystemdCluster) -> None:
     cluster.desk.type(f"{INIT} --dir trial").must_be(DONE)
     state = "cat /etc/postgresql/15/main/*.conf /var/lib/postgresql/15/main/postgresql.auto.conf; ls /etc/holdfast; nft list ruleset"
     before = cluster.home.type(state).text
@@ -164,16 +164,16 @@ def hosts_that_pass_the_fence_cannot_write(cluster: SystemdCluster) -> None:
         expect("rejects" in cluster.host(address).type(asking).error, f"{address} is rejected")
 
 
-def the_shop_moves_and_comes_back_with_all_orders(cluster: SystemdCluster) -> None:
-    for order, target in ("switchover", cluster.away), ("failback", cluster.home):
-        cluster.desk.type(f"holdfast {order} shop --reason trial").must_be(DONE)
+def the_shop_moves_and_comes_back_with_all_writes(cluster: SystemdCluster) -> None:
+    for move, target in ("switchover", cluster.away), ("failback", cluster.home):
+        cluster.desk.type(f"holdfast {move} shop --reason trial").must_be(DONE)
         wait_until_serving(target)
         wait_until_guarded(cluster)
     taken = confirmed(cluster.home) | confirmed(cluster.away)
-    expect(taken <= stored(cluster.home), "no order is lost")
+    expect(taken <= stored(cluster.home), "no write is lost")
 
 
-def the_loss_of_any_other_host_stops_no_order(cluster: SystemdCluster) -> None:
+def the_loss_of_any_other_host_stops_no_write(cluster: SystemdCluster) -> None:
     for address in [*WITNESS, *WEST, EAST[1]]:
         with unnoticed(cluster.home):
             cluster.host(address).power_off()
@@ -211,7 +211,7 @@ def the_loss_of_the_primary_moves_the_shop(cluster: SystemdCluster) -> None:
     cluster.home.power_off()
     wait_until_serving(cluster.away)
     print(f"   served again after {time.monotonic() - began:.1f} s", flush=True)
-    expect(cluster.pager.pages, "a person is paged")
+    expect(cluster.pager.pages, "the on-call is paged")
 
 
 def controllers_keep_backups(cluster: SystemdCluster) -> None:
@@ -264,21 +264,21 @@ def a_fence_can_be_opened_by_hand(cluster: SystemdCluster) -> None:
         pass
 
 
-STORIES: dict[str, list[Callable[[SystemdCluster], None]]] = {
+SCENARIOS: dict[str, list[Callable[[SystemdCluster], None]]] = {
     "three": [
-        a_primary_is_left_alone_until_a_person_says_so, the_commands_of_check_guard_the_shop, bundles_can_be_run_again,
-        only_controllers_reach_etcd, hosts_that_pass_the_fence_cannot_write, the_shop_moves_and_comes_back_with_all_orders,
-        the_loss_of_any_other_host_stops_no_order, new_hosts_take_the_place_of_lost_ones_by_their_bundles,
+        a_primary_is_left_alone_until_an_operator_says_so, the_commands_of_check_guard_the_shop, bundles_can_be_run_again,
+        only_controllers_reach_etcd, hosts_that_pass_the_fence_cannot_write, the_shop_moves_and_comes_back_with_all_writes,
+        the_loss_of_any_other_host_stops_no_write, new_hosts_take_the_place_of_lost_ones_by_their_bundles,
         a_standby_that_is_there_is_kept, the_loss_of_the_primary_moves_the_shop, controllers_keep_backups],
     "one": [a_single_controller_guards_the_shop, one_command_makes_three_of_it, the_first_controller_can_be_lost_then,
             its_bundle_brings_it_back_as_one_of_three, a_fence_can_be_opened_by_hand],
 }
 
 
-def live(cluster: SystemdCluster, story: str) -> None:
+def run_scenario(cluster: SystemdCluster, scenario: str) -> None:
     try:
-        open_shop(cluster, is_rpm=story == "one")
-        prove(cluster, STORIES[story])
+        open_shop(cluster, is_rpm=scenario == "one")
+        prove(cluster, SCENARIOS[scenario])
     except Failure:
         for host in cluster.hosts:
             if host.is_running:
@@ -294,9 +294,9 @@ def main() -> int:
     run("mount", "-t", "tmpfs", "tmpfs", "/run")
     try:
         make_image(work, base, packages)
-        for name in sys.argv[4:] or STORIES:
+        for name in sys.argv[4:] or SCENARIOS:
             expect(ctypes.CDLL(None).unshare(CLONE_NEWNET) == 0, "this process gets a network of its own")
-            live(SystemdCluster(work, base, name), name)
+            run_scenario(SystemdCluster(work, base, name), name)
         return 0
     except Failure as failure:
         print(f"deploy/package.d/test: {failure}", file=sys.stderr)

@@ -1,4 +1,4 @@
-"""Builds the images and uses them as people do; deploy/package.d/test starts this with mounts and processes of its own.
+"""Builds the images and uses them as operators do; deploy/package.d/test starts this with mounts and processes of its own.
 
     images.py DIRECTORY PACKAGES BASE    everything is stored in DIRECTORY; BASE is a tree of debootstrap, and is only read
 """
@@ -80,18 +80,18 @@ class Machines:
     def on(self, host: str, *command: object, input: str | None = None) -> str:
         return run("nsenter", f"--net=/run/netns/{host}", *command, input=input)
 
-    def container(self, host: str, *order: object, input: str | None = None) -> str:
-        return self.on(host, "podman", "run", "--pull=never", "--http-proxy=false", "--network", "host", *order, input=input)
+    def container(self, host: str, *arguments: object, input: str | None = None) -> str:
+        return self.on(host, "podman", "run", "--pull=never", "--http-proxy=false", "--network", "host", *arguments, input=input)
 
-    def holdfast(self, *order: str) -> str:
+    def holdfast(self, *arguments: str) -> str:
         operator = self.desk / "acme/operator"
         access = ["--volume", f"{operator}:/root/.config/holdfast:ro"] if operator.exists() else []
-        return self.container(OPERATOR, "--rm", "--volume", f"{self.desk}:/work", *access, "holdfast", *order)
+        return self.container(OPERATOR, "--rm", "--volume", f"{self.desk}:/work", *access, "holdfast", *arguments)
 
-    def ask(self, *order: str) -> Any:
+    def ask(self, *arguments: str) -> Any:
         """None while the controller does not answer."""
         try:
-            return json.loads(self.holdfast(*order, "--output", "json"))
+            return json.loads(self.holdfast(*arguments, "--output", "json"))
         except Failure:
             return None
 
@@ -203,10 +203,10 @@ def runs_a_member_of_etcd(machines: Machines) -> None:
     """As the user holdfast, with the controller's certificate, and with data that outlives its container."""
     name = f"etcd-{CONTROLLER}"
 
-    def etcdctl(*order: str) -> str:
+    def etcdctl(*arguments: str) -> str:
         try:
             return run("podman", "exec", name, "etcdctl", "--endpoints", f"https://{CONTROLLER}:7424",
-                       "--cacert", "/etc/holdfast/ca.crt", *order)
+                       "--cacert", "/etc/holdfast/ca.crt", *arguments)
         except Failure:
             return ""
 

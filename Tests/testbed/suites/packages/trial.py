@@ -1,4 +1,4 @@
-"""Uses Holdfast on a host as people do; deploy/package.d/test starts this with mounts and processes of its own.
+"""Uses Holdfast on a host as operators do; deploy/package.d/test starts this with mounts and processes of its own.
 
     trial.py DIRECTORY             on a Debian without Swift (host), from the packages before (old) and after (new) an upgrade
     trial.py DIRECTORY BINARIES    on a copy of this machine's system, with programs that are built: only that they run under systemd

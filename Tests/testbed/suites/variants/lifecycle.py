@@ -1,4 +1,6 @@
-"""The day that every world lives. Run as a program, in namespaces of its own: day.py BINARIES DIRECTORY HABIT…
+"""The lifecycle of every run: set-up, a switchover and back, the loss of a region, and the failback.
+
+Run as a program, in namespaces of its own: lifecycle.py BINARIES DIRECTORY VARIANT…
 
 It prints one JSON object, and leaves its diary and the hosts' logs in the directory.
 """
@@ -20,46 +22,46 @@ from testbed.hosts.host import Diary
 from testbed.hosts.namespace import NamespaceHost
 from testbed.services.postgres import Unavailable
 from testbed.suites.variants import rules
-from testbed.suites.variants.preflight import Daylight
+from testbed.suites.variants.preflight import Preflight
 from testbed.suites.variants.rules import Broken, Term, by_rule, hold
 from testbed.suites.variants.variant import known
 from testbed.support.answer import DONE, REFUSED, USAGE
 from testbed.support.programs import Failure, run
 
 #: Commands that change nothing, and those that can be made to.
-LOOKS = re.compile(r"holdfast (status|ready|explain|objectives|agents$|controllers$|\w+ (show|list))|holdfast-\w+ --check")
+READ_ONLY = re.compile(r"holdfast (status|ready|explain|objectives|agents$|controllers$|\w+ (show|list))|holdfast-\w+ --check")
 MOVES = re.compile(r"holdfast (failover|failback|switchover) ")
 #: What a server is set to, without what replication itself sets.
 SETTINGS = """SELECT name || ' = ' || setting FROM pg_settings WHERE source = 'configuration file' AND name <> 'primary_conninfo'
     AND NOT (name LIKE 'max\\_%' AND context = 'postmaster' OR name LIKE 'recovery\\_target%');"""
 
 
-class Day:
+class Lifecycle:
     def __init__(self, cluster: NamespaceCluster, names: list[str]) -> None:
         self.cluster, self.servers = cluster, cluster.servers
-        self.habits = [known()[name] for name in names]
-        self.daylight = Daylight(cluster, self.habits)
+        self.variants = [known()[name] for name in names]
+        self.preflight = Preflight(cluster, self.variants)
         #: Who was to serve, from when on.
         self.turns: list[tuple[NamespaceHost, float]] = [(self.servers.home, 0.0)]
         self.outage = (math.inf, math.inf)
         self.pages_read = 0
 
-    def live(self) -> None:
+    def execute(self) -> None:
         self.set_up()
         try:
-            self.daylight.begin()
-            # The shop may have taken an order before its agent first closed the fence, which opens with the plan.
+            self.preflight.begin()
+            # The shop may have taken a write before its agent first closed the fence, which opens with the plan.
             self.turns = [(self.servers.home, time.monotonic())]
             self.cluster.customer.start()
-            self.moment("morning")
-            self.daylight.clear()
+            self.moment("after_apply")
+            self.preflight.clear()
             before = self.appearance()
             self.move("switchover")
             self.move("failback")
-            self.moment("afternoon")
-            self.daylight.expect_ready(2)
+            self.moment("after_failback")
+            self.preflight.expect_ready(2)
             self.lose_region()
-            self.moment("night")
+            self.moment("during_outage")
             self.bring_back()
             self.move("failback")
             self.end(before)
@@ -68,8 +70,8 @@ class Day:
             rules.one_writer(self.terms)
 
     def moment(self, name: str) -> None:
-        for habit in self.habits:
-            habit.act(name, self.cluster)
+        for variant in self.variants:
+            variant.act(name, self.cluster)
 
     def set_up(self) -> None:
         self.moment("outline")
@@ -109,27 +111,27 @@ class Day:
         return self.turns[-1][1]
 
     def wait_for_customer(self, since: float) -> None:
-        self.cluster.wait(f"the customer to order in {self.active.site.name}", lambda: self.cluster.customer.is_served(self.active, since))
+        self.cluster.wait(f"the customer to write in {self.active.site.name}", lambda: self.cluster.customer.is_served(self.active, since))
 
     def move(self, kind: str) -> None:
-        self.daylight.expect_ready(4)
+        self.preflight.expect_ready(4)
         with by_rule(4):
             self.wait_for_customer(self.turns[-1][1])
-            self.cluster.holdfast(f"{kind} shop --dry-run --reason 'first look'").must_be(DONE)
+            self.cluster.holdfast(f"{kind} shop --dry-run --reason 'dry run'").must_be(DONE)
             began = self.hand_over()
             moved = self.cluster.holdfast(f"{kind} shop --reason 'then move'").must_be(DONE)
             hold(4, "✗" not in moved.text, f"the dry run allowed the {kind}, and a step has failed: {moved.text}")
             self.wait_for_customer(began)
-        self.expect_orders_in(self.active, "after a planned move")
+        self.expect_writes_in(self.active, "after a planned move")
 
-    def expect_orders_in(self, host: NamespaceHost, when: str) -> None:
-        confirmed = [order for one in self.servers.hosts for order in writes(one)]
+    def expect_writes_in(self, host: NamespaceHost, when: str) -> None:
+        confirmed = [write for one in self.servers.hosts for write in writes(one)]
         rules.nothing_destroyed(confirmed, self.kept(host), f"in {host.site.name} {when}")
 
     def kept(self, host: NamespaceHost) -> set[str]:
         return set(self.servers.sql(host, "SELECT id FROM orders", "shop").split())
 
-    # The night
+    # The outage
 
     def lose_region(self) -> None:
         cluster, lost = self.cluster, self.cluster.east
@@ -142,7 +144,7 @@ class Day:
         with by_rule(3):
             self.wait_for_customer(began)
         opened = min(one.answered for one in writes(self.active) if one.answered > began and one.outcome != "closed")
-        bound = self.daylight.bound
+        bound = self.preflight.bound
         hold(3, opened - began <= bound, f"{lost.name} was replaced after {opened - began:.1f} s; lint had printed {bound} s")
         cluster.diary.note(f"{lost.name} was replaced after {opened - began:.1f} s")
         with by_rule(5):
@@ -156,15 +158,15 @@ class Day:
         cluster.east.join()
         if cluster.power_fails != "never":
             side_by_side(NamespaceHost.boot, cluster.east.hosts)
-        self.daylight.fix_the_rest()
+        self.preflight.fix_the_rest()
         with by_rule(5):
-            told = self.type_on(old)
+            output = self.type_on(old)
             # The rows that only the old primary had.
-            for file in set(re.findall(r"/\S+\.sql\b", told)):
+            for file in set(re.findall(r"/\S+\.sql\b", output)):
                 # As `psql -f` does: a row whose key is taken is refused, and the others go on.
                 self.servers.sql(self.active, "\\unset ON_ERROR_STOP\n" + old.do(f"cat {file}"), "shop")
-        self.expect_orders_in(self.active, "after the rejoin, nor in the file that it names")
-        self.daylight.expect_ready(5)
+        self.expect_writes_in(self.active, "after the rejoin, nor in the file that it names")
+        self.preflight.expect_ready(5)
         self.outage = (self.outage[0], time.monotonic())
 
     def type_on(self, old: NamespaceHost) -> str:
@@ -192,7 +194,7 @@ class Day:
             commands = rules.commands(page.text)
             hold(5, commands, f"a page has no command: {page.text}")
             for command in commands:
-                if LOOKS.match(command) or MOVES.match(command):
+                if READ_ONLY.match(command) or MOVES.match(command):
                     answer = self.cluster.desk.type(f"{command} --dry-run" if MOVES.match(command) else command)
                     hold(5, answer.code != USAGE, f"a page has `{command}`: {answer.error}")
                 elif command.startswith("holdfast"):
@@ -201,10 +203,10 @@ class Day:
                     hold(5, not answer.error.startswith("Error"), f"a page has `{command}`: {answer.error}")
         self.pages_read = len(pages)
 
-    # The evening
+    # The final state
 
     def appearance(self) -> set[str]:
-        """What has to be the same in the evening."""
+        """What has to be the same in the end."""
         found = set()
         for host in self.servers.hosts:
             places = host.do(f"cd {self.servers.data} && stat -L -c '%n is on disk %d, of %U' . pg_wal $(ls -d pg_tblspc/* 2>/dev/null)")
@@ -213,13 +215,13 @@ class Day:
 
     def end(self, before: set[str]) -> None:
         cluster = self.cluster
-        self.daylight.expect_ready(6)
+        self.preflight.expect_ready(6)
         with by_rule(6):
             newest = next(one.name for one in reversed(writes(self.active)) if one.is_taken)
             cluster.wait("the standby to follow", lambda: newest in self.kept(self.servers.away))
             after = self.appearance()
-        hold(6, after == before, f"gone since the morning: {sorted(before - after)}; new: {sorted(after - before)}")
-        self.daylight.expect_checks_agree()
+        hold(6, after == before, f"gone since the beginning: {sorted(before - after)}; new: {sorted(after - before)}")
+        self.preflight.expect_checks_agree()
         for host in cluster.agents:
             for unit in {"holdfast-agent", "holdfast-controller"} & set(host.read("/etc/systemd/enabled").split()):
                 hold(6, host.type(f"systemctl is-active {unit}", is_noted=False).code == DONE, f"{unit} on {host.label} has ended")
@@ -231,16 +233,16 @@ class Day:
         hold(2, epoch == len(self.turns), f"the shop was moved {epoch - 1} times, not {len(self.turns) - 1}")
         rules.always_served(self.terms, cluster.maintenance)
         lost = [cluster.east.name, *(host.known for host in cluster.east.hosts)]
-        words = self.daylight.words + [habit.paged for habit in self.habits if habit.paged]
+        words = self.preflight.words + [variant.paged for variant in self.variants if variant.paged]
         rules.pages_have_causes(cluster.pager.pages, words, self.outage, lost)
-        of_moves = [habit.paged for habit in self.habits if habit.paged and habit.each_move]
+        of_moves = [variant.paged for variant in self.variants if variant.paged and variant.each_move]
         rules.pages_come_once(cluster.pager.pages, of_moves, [began for _, began in self.turns])
         self.read_pages()
 
 
-def main(live: Callable[[NamespaceCluster, list[str]], dict[str, str] | None]) -> None:
+def main(execute: Callable[[NamespaceCluster, list[str]], dict[str, str] | None]) -> None:
     if os.getppid() != 1 or run("ip", "-oneline", "link", "show", "up"):
-        sys.exit("a day would change this machine unless it has namespaces of its own: run deploy/habits")
+        sys.exit("a run would change this machine unless it has namespaces of its own: run deploy/habits")
     binaries, directory = map(Path, sys.argv[1:3])
     disks, diary = directory / "disks", Diary(directory / "diary")
     disks.mkdir()
@@ -248,13 +250,13 @@ def main(live: Callable[[NamespaceCluster, list[str]], dict[str, str] | None]) -
     cluster = NamespaceCluster(binaries, disks, diary)
     outcome: dict[str, object] = {}
     try:
-        outcome |= live(cluster, sys.argv[3:]) or {}
+        outcome |= execute(cluster, sys.argv[3:]) or {}
     except Broken as broken:
         outcome = {"rule": broken.rule, "reason": str(broken)}
     except Unavailable as lack:
         outcome = {"lacks": str(lack)}
     except Failure as failure:
-        outcome = {"reason": f"the world could not be made: {failure}"}
+        outcome = {"reason": f"the test cluster could not be made: {failure}"}
     diary.note(*map(str, outcome.values()))
     if "reason" in outcome:
         for host in cluster.hosts:
@@ -264,4 +266,4 @@ def main(live: Callable[[NamespaceCluster, list[str]], dict[str, str] | None]) -
 
 
 if __name__ == "__main__":
-    main(lambda cluster, habits: Day(cluster, habits).live())
+    main(lambda cluster, variants: Lifecycle(cluster, variants).execute())

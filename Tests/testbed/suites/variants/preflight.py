@@ -1,4 +1,4 @@
-"""What Holdfast says before anything is lost, and what people do about it (rules 3 and 4)."""
+"""What Holdfast says before anything is lost, and what operators do about it (rules 3 and 4)."""
 
 import re
 
@@ -7,23 +7,23 @@ from testbed.clusters.namespace import PLAN_FILE, NamespaceCluster
 from testbed.hosts.namespace import NamespaceHost
 from testbed.suites.variants import rules
 from testbed.suites.variants.rules import Broken, by_rule, hold
-from testbed.suites.variants.variant import Habit
+from testbed.suites.variants.variant import Variant
 from testbed.support.answer import DONE, NO_LEADER, REFUSED, Answer
 from testbed.support.programs import Failure
 
 BOUND = re.compile(r"the application moves within (?:(\d+)m)?(?:(\d+)s)?")
 
 
-class Daylight:
-    def __init__(self, cluster: NamespaceCluster, habits: list[Habit]) -> None:
+class Preflight:
+    def __init__(self, cluster: NamespaceCluster, variants: list[Variant]) -> None:
         self.cluster = cluster
-        self.words = [habit.told for habit in habits if habit.told]
-        self.unfixed = [habit for habit in habits if habit.told]
+        self.words = [variant.notified for variant in variants if variant.notified]
+        self.unfixed = [variant for variant in variants if variant.notified]
         #: In seconds.
         self.bound = 0
 
     def begin(self) -> None:
-        """Applies the plan and adopts its records. A refusal must be about a habit, which people then give up."""
+        """Applies the plan and adopts its records. A refusal must be about a variant, which operators then fix."""
         cluster = self.cluster
         with by_rule(3):
             cluster.wait("all agents", self.all_are_there)
@@ -33,7 +33,7 @@ class Daylight:
                 self.fix_what_is_in(answer)
 
     def all_are_there(self) -> bool:
-        """An agent that does not start is looked at with `--check`."""
+        """An agent that does not start is examined with `--check`."""
         agents = self.cluster.holdfast("agents --output json", is_noted=False).must_be(DONE).view
         if sum(one["isConnected"] for one in agents) == len(self.cluster.agents):
             return True
@@ -45,20 +45,20 @@ class Daylight:
 
     def fix_what_is_in(self, refusal: Answer) -> None:
         named = self.named_in(refusal.text + refusal.error)
-        hold(3, named, f"`{refusal.command}` refuses, and not for what people have done: {refusal.text}{refusal.error}")
+        hold(3, named, f"`{refusal.command}` refuses, and not for what a variant has done: {refusal.text}{refusal.error}")
         self.fix(named, refusal.text)
 
-    def named_in(self, text: str) -> list[Habit]:
-        return [habit for habit in self.unfixed if habit.told and habit.told in text]
+    def named_in(self, text: str) -> list[Variant]:
+        return [variant for variant in self.unfixed if variant.notified and variant.notified in text]
 
-    def fix(self, habits: list[Habit], advice: str = "") -> None:
-        for habit in habits:
-            self.unfixed.remove(habit)
-            if "fix" in habit.moments:
-                habit.act("fix", self.cluster)
+    def fix(self, variants: list[Variant], advice: str = "") -> None:
+        for variant in variants:
+            self.unfixed.remove(variant)
+            if "fix" in variant.moments:
+                variant.act("fix", self.cluster)
             elif advice:
                 commands = rules.commands(advice)
-                hold(5, commands, f"no command is named for {habit.name}: {advice}")
+                hold(5, commands, f"no command is named for {variant.name}: {advice}")
                 with by_rule(5):
                     self.cluster.desk.do(commands[0])
 
@@ -70,10 +70,10 @@ class Daylight:
     def clear(self) -> None:
         try:
             self.check_hosts()
-            self.cluster.wait("all to be told, and the shop to be ready", self.look)
+            self.cluster.wait("all notifications, and the shop to be ready", self.probe)
         except Failure as failure:
             ready = self.cluster.holdfast("ready")
-            hold(3, not self.untold, f"no one is told in daylight of {self.untold}; `holdfast ready` says: {ready.text}")
+            hold(3, not self.unnotified, f"no one is notified beforehand of {self.unnotified}; `holdfast ready` says: {ready.text}")
             raise Broken(2, f"{failure}: {ready.text}{ready.error}") from failure
         self.cluster.holdfast("ready")
         self.expect_checks_agree()
@@ -81,13 +81,13 @@ class Daylight:
         self.bound = 60 * int(minutes or 0) + int(seconds or 0)
 
     @property
-    def untold(self) -> list[str]:
+    def unnotified(self) -> list[str]:
         said = "\n".join([*self.cluster.said, *(one.text for one in self.cluster.pager.messages)])
         return [word for word in self.words if word not in said]
 
-    def look(self) -> bool:
-        # Before `ready` is asked: its yes says nothing about what is told afterwards.
-        is_all_told = not self.untold
+    def probe(self) -> bool:
+        # Before `ready` is asked: its yes says nothing about later notifications.
+        are_all_notified = not self.unnotified
         ready = self.cluster.holdfast("ready --output json", is_noted=False)
         if ready.code == NO_LEADER:
             return False
@@ -103,14 +103,14 @@ class Daylight:
                 self.expect_refusal([] if text in faults else named)
                 self.fix(named, text)
                 return False
-        return bool(view["isReady"]) and not obstacles and is_all_told
+        return bool(view["isReady"]) and not obstacles and are_all_notified
 
-    def expect_refusal(self, habits: list[Habit]) -> None:
+    def expect_refusal(self, variants: list[Variant]) -> None:
         """For when `holdfast ready` has said no because of them."""
         with by_rule(4):
             for option in "--dry-run", "":
                 answer = self.cluster.holdfast(f"switchover shop {option} --reason 'all the same'")
-                answer.must_be(REFUSED, *(habit.told for habit in habits))
+                answer.must_be(REFUSED, *(variant.notified for variant in variants))
 
     def expect_ready(self, rule: int) -> None:
         try:

@@ -1,4 +1,4 @@
-"""The six rules that every world is held to, judged by what customers, the shop's own job and the pager have seen."""
+"""The six rules that every run is held to, judged by what customers, the shop's own job and the pager have seen."""
 
 import re
 from bisect import bisect
@@ -12,7 +12,7 @@ from testbed.services.pager import Message
 from testbed.support.programs import Failure
 
 RULES = {
-    1: "never two regions that write, and no confirmed order destroyed",
+    1: "never two regions that write, and no confirmed write destroyed",
     2: "nothing healthy is moved, fenced or paged about",
     3: "a lost region is replaced within the bound that lint printed, or ready has said why not",
     4: "ready, --dry-run, --check and the move itself agree",
@@ -50,37 +50,37 @@ class Term:
     region: str
     began: float
     ended: float
-    orders: list[Write]
+    writes: list[Write]
     others: list[Write]
 
     @property
     def first(self) -> float:
-        """When it has taken its first order."""
-        return min((one.answered for one in self.orders if one.is_taken and one.answered > self.began), default=self.ended)
+        """When it has taken its first write."""
+        return min((one.answered for one in self.writes if one.is_taken and one.answered > self.began), default=self.ended)
 
 
 def one_writer(terms: list[Term]) -> None:
     for term in terms:
         since = term.first if term is not terms[0] else 0
         late = [one for one in term.others if one.is_taken and since < one.asked and one.answered < term.ended]
-        hold(1, not late, f"while {term.region} took orders, the other region took {len(late)}: {[one.name for one in late[:3]]}")
+        hold(1, not late, f"while {term.region} took writes, the other region took {len(late)}: {[one.name for one in late[:3]]}")
 
 
 def nothing_destroyed(confirmed: list[Write], kept: set[str], where: str) -> None:
     lost = [one.name for one in confirmed if one.is_taken and one.name not in kept]
-    hold(1, not lost, f"{len(lost)} confirmed orders are not {where}: {lost[:3]}")
+    hold(1, not lost, f"{len(lost)} confirmed writes are not {where}: {lost[:3]}")
 
 
 def always_served(terms: list[Term], maintenance: list[tuple[float, float]]) -> None:
     for term in terms:
         since = term.first
-        refused = [one for one in term.orders if not one.is_taken and since < one.asked and one.answered < term.ended
+        refused = [one for one in term.writes if not one.is_taken and since < one.asked and one.answered < term.ended
                    and not any(began < one.answered and one.asked < ended for began, ended in maintenance)]
-        hold(2, not refused, f"{term.region} was healthy and active, and did not take {len(refused)} orders: {refused[:1]}")
+        hold(2, not refused, f"{term.region} was healthy and active, and did not take {len(refused)} writes: {refused[:1]}")
 
 
 def pages_have_causes(pages: list[Message], words: list[str], outage: tuple[float, float], lost: list[str]) -> None:
-    """`words` are those of the habits, and `lost` the names of what was lost during the `outage`."""
+    """`words` are those of the variants, and `lost` the names of what was lost during the `outage`."""
     for page in pages:
         if any(word in page.text for word in words):
             continue
@@ -89,12 +89,12 @@ def pages_have_causes(pages: list[Message], words: list[str], outage: tuple[floa
 
 
 def pages_come_once(pages: list[Message], causes_of_moves: list[str], moves: list[float]) -> None:
-    """A cause that each move brings again is new trouble each time."""
+    """A cause that each move brings again is a new incident each time."""
 
-    def trouble(page: Message) -> int:
+    def incident(page: Message) -> int:
         return bisect(moves, page.at) if any(cause in page.text for cause in causes_of_moves) else 0
 
-    twice = [title for (_, title, _), times in Counter((one.key, one.title, trouble(one)) for one in pages).items() if times > 1]
+    twice = [title for (_, title, _), times in Counter((one.key, one.title, incident(one)) for one in pages).items() if times > 1]
     hold(5, not twice, f"a page came more than once: {twice}")
 
 

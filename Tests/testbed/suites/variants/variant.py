@@ -1,24 +1,24 @@
-"""A habit is one file in `habits`: how people have something. Its first line says who has it so.
+"""An environment variant is one file in `catalog`: one way in which real sites differ. Its first line says who has it so.
 
 It has no assertions. It has a function, which gets the `NamespaceCluster`, for each moment at which it changes something:
 
-    outline    nothing exists yet: addresses, names, versions, places
-    hosts      the hosts are up, and empty
-    servers    both PostgreSQL servers are made, and not started
-    database   the primary runs, and is not copied yet
-    files      the plan and the agents' files are drafted, and nothing of Holdfast runs
-    morning    the plan is applied, and its records are adopted
-    afternoon  the shop has moved and is back
-    night      the active region is lost, and the other one serves
+    outline         nothing exists yet: addresses, names, versions, places
+    hosts           the hosts are up, and empty
+    servers         both PostgreSQL servers are made, and not started
+    database        the primary runs, and is not copied yet
+    files           the plan and the agents' files are drafted, and nothing of Holdfast runs
+    after_apply     the plan is applied, and its records are adopted
+    after_failback  the shop has moved and is back
+    during_outage   the active region is lost, and the other one serves
 
-Where people must be told of it in daylight, `TOLD` is the word that has to appear, and `fix` what they do then: at once
+Where operators must be notified of it beforehand, `NOTIFIED` is the text that has to appear, and `fix` what they do then: at once
 if Holdfast says that it would stop a move, and otherwise when the lost region is back. Without `fix` they type the command that
 `holdfast ready` names, if it says no.
 
-Where a page is right but need not come, as when a planned move stops orders for a while, `PAGED` is the cause that such a page has to name.
+Where a page is right but need not come, as when a planned move stops writes for a while, `PAGED` is the cause that such a page has to name.
 With `EACH_MOVE = True` it may come once for each move.
 
-Two habits that have a word of `ABOUT` in common are never drawn together: no server has two versions.
+Two variants that have a word of `ABOUT` in common are never drawn together: no server has two versions.
 """
 
 import ast
@@ -30,15 +30,15 @@ from pathlib import Path
 from typing import Any
 
 FOLDER = Path(__file__).parent / "catalog"
-MOMENTS = ("outline", "hosts", "servers", "database", "files", "morning", "afternoon", "night", "fix")
+MOMENTS = ("outline", "hosts", "servers", "database", "files", "after_apply", "after_failback", "during_outage", "fix")
 FEWEST, MOST = 2, 4
 
 
 @dataclass(frozen=True)
-class Habit:
+class Variant:
     name: str
     who: str
-    told: str | None
+    notified: str | None
     paged: str | None
     each_move: bool
     about: frozenset[str]
@@ -46,36 +46,36 @@ class Habit:
 
     def act(self, moment: str, cluster: Any) -> None:
         if moment in self.moments:
-            cluster.diary.note(f"habit {self.name}: {moment}")
+            cluster.diary.note(f"variant {self.name}: {moment}")
             getattr(importlib.import_module(f"testbed.suites.variants.catalog.{self.name}"), moment)(cluster)
 
 
-def read(file: Path) -> Habit:
-    """Without running it, so that habits can be listed where nothing is installed."""
+def read(file: Path) -> Variant:
+    """Without running it, so that variants can be listed where nothing is installed."""
     module = ast.parse(file.read_text())
     values = {target.id: one.value for one in module.body if isinstance(one, ast.Assign)
               for target in one.targets if isinstance(target, ast.Name)}
     moments = {one.name for one in module.body if isinstance(one, ast.FunctionDef)}
     if not moments or not moments <= set(MOMENTS):
         raise SystemExit(f"{file}: its functions must be some of {', '.join(MOMENTS)}")
-    told, paged, each_move, about = (
-        ast.literal_eval(values[name]) if name in values else None for name in ("TOLD", "PAGED", "EACH_MOVE", "ABOUT"))
+    notified, paged, each_move, about = (
+        ast.literal_eval(values[name]) if name in values else None for name in ("NOTIFIED", "PAGED", "EACH_MOVE", "ABOUT"))
     who = (ast.get_docstring(module) or "").partition("\n")[0]
-    return Habit(file.stem, who, told, paged, bool(each_move), frozenset((about or "").split()), frozenset(moments))
+    return Variant(file.stem, who, notified, paged, bool(each_move), frozenset((about or "").split()), frozenset(moments))
 
 
 @cache
-def known() -> dict[str, Habit]:
+def known() -> dict[str, Variant]:
     return {file.stem: read(file) for file in sorted(FOLDER.glob("*.py"))}
 
 
 def draw(seed: int) -> list[str]:
-    """Each habit is ranked by its own hash, so a new one changes only the worlds that draw it."""
+    """Each variant is ranked by its own hash, so a new one changes only the seeds that draw it."""
 
     def lot(name: str) -> bytes:
         return hashlib.sha256(f"{seed} {name}".encode()).digest()
 
-    drawn: list[Habit] = []
+    drawn: list[Variant] = []
     for name in sorted(known(), key=lot):
         if not any(known()[name].about & other.about for other in drawn):
             drawn.append(known()[name])

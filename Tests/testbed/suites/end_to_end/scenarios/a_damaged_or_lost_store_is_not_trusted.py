@@ -1,4 +1,4 @@
-"""A controller takes no damaged journal, and says how to save it; after a restore it grants and moves nothing before a person says where all is (rule 8)."""
+"""A controller takes no damaged journal, and says how to save it; after a restore it grants and moves nothing before an operator says where all is (rule 8)."""
 
 import shutil
 import sqlite3

@@ -1,4 +1,4 @@
-"""A drill moves the application with its PostgreSQL to the standby and back, as soon as people agree, and no order is lost.
+"""A drill moves the application with its PostgreSQL to the standby and back, as soon as operators agree, and no write is lost.
 
 If the standby fails while it serves, the application comes home as after any other failure, and the drill is cut short.
 """
@@ -31,7 +31,7 @@ def run(world: World) -> None:
 
 
 def with_drills(plan: str) -> str:
-    """One is due in a moment. The other runs only by order, and stays for as long as drills usually do."""
+    """One is due in a moment. The other runs only on request, and stays for as long as drills usually do."""
     drills = f"""
 drills:
   {SCHEDULED}: {{scenario: switchover, every: 2m, window: "{hours(-1, 11)}", stay: 15s}}
@@ -56,7 +56,7 @@ def it_moves_there_and_back_and_loses_no_order(world: World, postgres: Postgres,
     world.order("approve", world.ask("status")["questions"][0]["id"]).must_be(DONE)
     world.expect_move(WEST, agreed)
     away = time.time()
-    expect(drill(world, SCHEDULED).get("away") == WEST.name, "people see where it is")
+    expect(drill(world, SCHEDULED).get("away") == WEST.name, "operators see where it is")
     world.wait_for("orders to be taken there", lambda: orders(taken)[-1].asked > away)
     world.expect_move(EAST, away)
     expect(drill(world, SCHEDULED)["last"]["outcome"] == "succeeded", "the drill has succeeded")
@@ -64,7 +64,7 @@ def it_moves_there_and_back_and_loses_no_order(world: World, postgres: Postgres,
     expect(not alarms, f"no message looks like an emergency: {alarms}")
     noted = orders(taken)
     lost = {one.number for one in noted} - postgres.kept(EAST)
-    expect(not lost, f"every order that was confirmed is at home: {sorted(lost)[:3]}")
+    expect(not lost, f"every write that was confirmed is at home: {sorted(lost)[:3]}")
     breaks = sorted(after.taken - before.taken for before, after in pairwise(noted))[-2:]
     print(f"none of {len(noted)} orders is lost; the longest breaks were {breaks[0]:.2f} s and {breaks[1]:.2f} s")
 
@@ -87,5 +87,5 @@ def a_failure_of_the_standby_cuts_it_short(world: World, taken: Path) -> None:
 
 
 def drill(world: World, name: str) -> dict[str, Any]:
-    """What `holdfast drill list` tells of it."""
+    """What `holdfast drill list` shows of it."""
     return next(one for one in world.ask("drill", "list") if one["drill"] == name)

@@ -1,4 +1,4 @@
-"""A hook's lines are seen while it runs. A person decides about one that fails. One without a known result is inspected first."""
+"""A hook's lines are seen while it runs. An operator decides about one that fails. One without a known result is inspected first."""
 
 import time
 
@@ -71,7 +71,7 @@ def its_lines_are_seen_while_it_runs(world: World) -> None:
 def a_failed_one_waits_for_a_person_who_retries_or_skips_it(world: World, copy: hooks.Hook, warm: hooks.Hook) -> None:
     execution = world.record("execution.started")["id"]
     failed = world.step(execution, "warm")
-    expect(failed["state"] == "failed" and "exit code 7" in failed["reason"], f"the failure tells why: {failed}")
+    expect(failed["state"] == "failed" and "exit code 7" in failed["reason"], f"the failure says why: {failed}")
     world.record("notification.delivered", matches=lambda one: "warm needs a person" in one["title"])
     expect(world.names.answer.addresses == [EAST.address], "what needs the failed step has not begun")
 
@@ -123,12 +123,12 @@ def an_order_that_was_lost_is_given_again(world: World, heard: hooks.Hook, lost:
     began = time.time()
     begin_move(world, WEST)
     wait_until_it_runs(world, heard)
-    # On these connections agents are heard, and what they are told is lost: only packets without content get in.
+    # On these connections agents are heard, and what is sent to them is lost: only packets without content get in.
     ports = ", ".join(network.connected_ports(WEST, CONTROLLER_PORT))
     network.obstruct(WEST, f"input tcp dport {{ {ports} }} meta length > {EMPTY}")
     (world.directory / "heard.end").touch()
     world.record("execution.stepStarted", since=began, matches=lambda one: one["step"] == "lost")
-    expect(lost.runs == 0, "the order is lost on its way")
+    expect(lost.runs == 0, "the request is lost on its way")
     world.cluster.kill_controller()
     world.cluster.start_controller()
     world.expect_move(WEST, began)
@@ -151,7 +151,7 @@ def wait_until_it_runs(world: World, hook: hooks.Hook) -> None:
 
 
 def wait_for_person(world: World, execution: str) -> None:
-    world.wait_for("a person to be waited for", lambda: world.execution(execution)["state"] == "waitingForPerson")
+    world.wait_for("an operator to be waited for", lambda: world.execution(execution)["state"] == "waitingForPerson")
 
 
 def is_failed(world: World, execution: str, step: str, attempt: int) -> bool:

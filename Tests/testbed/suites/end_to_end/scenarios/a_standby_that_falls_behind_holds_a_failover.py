@@ -1,6 +1,6 @@
 """A failover that would lose too much of a real PostgreSQL is held with its figures, and no region is fenced for it.
 
-It goes on when a person accepts just that loss.
+It goes on when an operator accepts just that loss.
 """
 
 import re
@@ -34,9 +34,9 @@ def run(world: World) -> None:
     began = time.time()
     network.obstruct(EAST, f"input iifname eth0 tcp dport {PAGE_PORT}")
     held = world.record("failover.held", since=began)
-    told = {denial["gate"]: denial["reason"] for denial in held["denials"]}
-    expect(list(told) == ["dataLoss"], f"the loss holds it, and nothing else: {held}")
-    expect(re.search(r" [1-9]\d* bytes behind", told["dataLoss"]), f"the source tells where its log ends: {told}")
+    reasons = {denial["gate"]: denial["reason"] for denial in held["denials"]}
+    expect(list(reasons) == ["dataLoss"], f"the loss holds it, and nothing else: {held}")
+    expect(re.search(r" [1-9]\d* bytes behind", reasons["dataLoss"]), f"the source reports where its WAL ends: {reasons}")
     world.record("notification.delivered", since=began, matches=lambda one: "failover held" in one["title"])
     expect([one["gate"] for one in world.application()["heldBy"]] == ["dataLoss"], "`status` shows it")
     world.expect_unmoved(EAST, began)

@@ -1,4 +1,4 @@
-"""What is changed while it runs: people's plans and certificates take effect, and what strangers do to DNS is repaired or left alone."""
+"""What is changed while it runs: operators' plans and certificates take effect, and what strangers do to DNS is repaired or left alone."""
 
 import re
 import signal
@@ -74,7 +74,7 @@ def a_strangers_dns_change_is_repaired(world: World) -> None:
     world.wait_for("the stranger's answer", lambda: world.names.changed_to(WEST, spoilt))
     world.wait_for("the right answer again", lambda: world.names.changed_to(EAST, spoilt))
     drift = world.record("dns.drifted", since=spoilt)
-    expect(WEST.address in " ".join(drift["details"]), f"the drift tells what stood: {drift}")
+    expect(WEST.address in " ".join(drift["details"]), f"the drift says what stood: {drift}")
     repair = world.record("dns.repaired", since=spoilt)
     expect(repair["epoch"] == 1, f"the repair is done under the committed epoch: {repair}")
     incident = world.record("incident.opened", since=spoilt)
@@ -104,10 +104,10 @@ def a_changed_plan_reaches_the_agents(world: World, better: str) -> None:
     began = time.time()
     file = world.cluster.plan_file(better)
     world.operate("plan", "diff", file).must_be(DONE, "pages")
-    world.order("plan", "apply", file, reason="look at pages too").must_be(DONE, "version 2")
+    world.order("plan", "apply", file, reason="check pages too").must_be(DONE, "version 2")
     world.wait_for("every agent to run the new check", lambda: everybody_sees(world, "pages"))
     applied = world.record("plan.applied", since=began)
-    expect((applied["by"], applied["reason"]) == (OPERATOR, "look at pages too"), f"who applied it, and why: {applied}")
+    expect((applied["by"], applied["reason"]) == (OPERATOR, "check pages too"), f"who applied it, and why: {applied}")
     world.expect_calm(EAST, began)
 
 
@@ -130,7 +130,7 @@ def a_hook_that_cannot_start_is_told_before_a_move(world: World) -> None:
     for file, text in texts.items():
         file.write_text(changed(text, '"/bin/sh"', '"/bin/no-such-sh"'))
     reload(world, *WEST.agents)
-    world.wait_for("the missing program to be told", lambda: "there is no program /bin/no-such-sh" in world.operate("ready").text)
+    world.wait_for("the missing program to be reported", lambda: "there is no program /bin/no-such-sh" in world.operate("ready").text)
     for file, text in texts.items():
         file.write_text(text)
     reload(world, *WEST.agents)
@@ -155,7 +155,7 @@ def a_record_without_its_token_stops_a_move(world: World) -> None:
     began = time.time()
     world.order("switchover", APPLICATION, "--to", EAST.name, "--no-follow").must_be(DONE)
     execution = world.record("execution.started", since=began)["id"]
-    world.wait_for("a person to be waited for", lambda: world.execution(execution)["state"] == "waitingForPerson")
+    world.wait_for("an operator to be waited for", lambda: world.execution(execution)["state"] == "waitingForPerson")
     dns = world.step(execution, "dns")
     expect(dns["state"] == "failed" and "has no token" in dns["reason"], f"the step says what is missing: {dns}")
     expect(world.names.answer.addresses == [WEST.address], "the record leads where it led")

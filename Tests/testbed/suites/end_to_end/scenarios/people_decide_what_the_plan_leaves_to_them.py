@@ -1,4 +1,4 @@
-"""What people say of a failover counts: a freeze holds it, the next one soon after waits for them, and a plan may ask them each time."""
+"""What operators say of a failover counts: a freeze holds it, the next one soon after waits for them, and a plan may ask them each time."""
 
 import time
 
@@ -21,7 +21,7 @@ def run(world: World) -> None:
     world.watch_until_ready()
     killed = world.prove(a_freeze_holds_a_failover, pager)
     world.prove(what_a_pager_refuses_stands_in_the_journal, pager, killed)
-    incident = world.prove(people_are_remembered_in_the_incident, killed)
+    incident = world.prove(operators_are_remembered_in_the_incident, killed)
     world.prove(the_end_of_the_freeze_lets_it_go, killed, incident)
     world.prove(a_second_failover_waits_for_a_person)
 
@@ -52,12 +52,12 @@ def what_a_pager_refuses_stands_in_the_journal(world: World, pager: Pager, kille
     failed = world.record("notification.failed", since=killed, matches=lambda one: one["channel"] == "pager")
     expect("403" in failed["reason"] and "no such team" in failed["reason"], f"it says what the pager said: {failed}")
     shown = world.operate("journal", "tail", "-n", "200").must_be(DONE, "could not notify pager")
-    expect("no such team" in shown.text, "and people can read it")
+    expect("no such team" in shown.text, "and operators can read it")
     world.record("notification.delivered", since=killed, matches=lambda one: one["channel"] == "log")
     pager.refusal = None
 
 
-def people_are_remembered_in_the_incident(world: World, killed: float) -> str:
+def operators_are_remembered_in_the_incident(world: World, killed: float) -> str:
     incident = world.record("incident.opened", since=killed)["id"]
     world.operate("incidents", "ack", incident).must_be(DONE)
     world.operate("incidents", "note", incident, "the electricians are there").must_be(DONE)
@@ -135,8 +135,8 @@ def a_failback_is_refused_until_home_is_healthy(world: World) -> None:
     began = time.time()
     world.order("failback", APPLICATION, reason="back home").must_be(DONE, f"moving {APPLICATION} to {EAST.name}")
     world.expect_move(EAST, began)
-    order = world.record("failover.proposalOpened", since=began)["cause"]["failback"]
-    expect((order["by"], order["reason"]) == (OPERATOR, "back home"), f"who went home, and why: {order}")
+    cause = world.record("failover.proposalOpened", since=began)["cause"]["failback"]
+    expect((cause["by"], cause["reason"]) == (OPERATOR, "back home"), f"who went home, and why: {cause}")
     expect(not world.fence_is_open(WEST), "the region that was left is fenced")
     world.order("failback", APPLICATION).must_be(REFUSED, f"{APPLICATION} is active in {EAST.name} already")
 

@@ -1,4 +1,4 @@
-"""Operators, managers and auditors at the console's other pages: in Chromium, with a certificate that may only look, and over SSH.
+"""Operators, managers and auditors at the console's other pages: in Chromium, with a certificate that is read-only, and over SSH.
 
 SCREENS names a folder for pictures of all screens.
 """
@@ -148,7 +148,7 @@ def who_may_only_look_can_press_nothing(world: World, browser: Browser) -> None:
 
 
 def the_printed_line_forwards_it_over_ssh(world: World) -> None:
-    """From a laptop in the witness's network. In this world alone, root has another home."""
+    """From a laptop in the witness's network. In this test cluster alone, root has another home."""
     home = world.directory / "home"
     (home / ".ssh").mkdir(parents=True, mode=0o700)
     users = Path("/etc/passwd").read_text().splitlines()

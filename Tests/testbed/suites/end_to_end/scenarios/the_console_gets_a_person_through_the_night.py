@@ -1,4 +1,4 @@
-"""Someone who has only the console, on a phone: a region dies, the plan asks, a step fails; in the morning the way home.
+"""Someone who has only the console, on a phone: a region dies, the plan asks, a step fails; then the failback.
 
 With REWRITE=1 it makes the pictures of the README, and SCREENS names a folder for those of all screens.
 """
@@ -183,11 +183,11 @@ def the_way_home_needs_no_script(world: World, browser: Browser) -> None:
     began = time.time()
     plain.press(f"Fail back printapp to {EAST.name}")
     world.expect_move(EAST, began)
-    order = world.record("failover.proposalOpened", since=began)["cause"]["failback"]
-    expect(order["reason"] == "home again", f"the reason is in the journal: {order}")
+    cause = world.record("failover.proposalOpened", since=began)["cause"]["failback"]
+    expect(cause["reason"] == "home again", f"the reason is in the journal: {cause}")
     plain.read("Customers can use printapp", "h1")
     plain.end()
-    browser.wait_for("the other page to take no order for a move that is over",
+    browser.wait_for("the other page to take no command for a move that is over",
                      lambda: not browser.script("return document.querySelector('button:enabled')"))
 
 
@@ -204,7 +204,7 @@ def what_is_too_much_is_closed(world: World, console: Console, browser: Browser)
     head = f"GET {path} HTTP/1.1\r\nhost: 127.0.0.1:{console.port}\r\n".encode()
     expect(b" 401 " in answer(head + b"\r\n"), "an ordinary request is answered")
     for more in b"a: b\r\n" * 10_000 + b"\r\n", b"a: " + b"b" * 70_000 + b"\r\n\r\n", b"content-length: 3000000\r\n\r\n" + bytes(3_000_000):
-        expect(b" 401 " not in answer(head + more), f"a request of {len(more)} bytes is not looked at")
+        expect(b" 401 " not in answer(head + more), f"a request of {len(more)} bytes is not examined")
     crowd = [socket.create_connection(("127.0.0.1", console.port), 60) for _ in range(300)]
     expect(answer(head + b"\r\n") == b"", "one more connection is closed")
     for connection in crowd:

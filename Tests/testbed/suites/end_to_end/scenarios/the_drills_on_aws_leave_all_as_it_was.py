@@ -4,7 +4,7 @@ import time
 
 from testbed.clients.orders import orders
 from testbed.clusters.printshop import print_on_demand
-from testbed.clusters.printshop.print_on_demand import Shop, expect_runbook, expect_served, order, version
+from testbed.clusters.printshop.print_on_demand import Shop, command, expect_runbook, expect_served, version
 from testbed.clusters.printshop.world import World
 from testbed.hosts.regions import APPLICATION, EAST, SERVING, WEST
 from testbed.support.answer import expect
@@ -24,17 +24,17 @@ def run(world: World) -> None:
 def a_rollback_can_be_drilled_again_and_again(world: World, shop: Shop) -> None:
     # More often than there are older versions.
     for _ in range(3):
-        order(world, "drill", "run", APPLICATION, "monthly-rollback")
+        command(world, "drill", "run", APPLICATION, "monthly-rollback")
 
 
 def the_simulation_moves_there_and_back_and_loses_nothing(world: World, shop: Shop) -> None:
     file = shop.postgres.start_customer("customer", EAST, EAST, WEST)
     world.wait_for("orders to be taken", lambda: orders(file))
     since = time.time()
-    order(world, "drill", "run", APPLICATION, "half-yearly-simulation", "--no-follow")
+    command(world, "drill", "run", APPLICATION, "half-yearly-simulation", "--no-follow")
     expect_runbook(world, "simulation", since, is_disturbed=False)
     expect_runbook(world, "switchover", since, is_disturbed=False)
     expect_served(world, shop, EAST)
     world.wait_until_movable()
     lost = {one.number for one in orders(file)} - shop.postgres.kept(EAST)
-    expect(not lost, f"no confirmed order is lost: {sorted(lost)[:5]}")
+    expect(not lost, f"no confirmed write is lost: {sorted(lost)[:5]}")

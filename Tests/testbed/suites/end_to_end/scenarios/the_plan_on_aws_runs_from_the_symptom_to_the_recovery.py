@@ -6,7 +6,7 @@ Requests are throttled all the time, and in each runbook an agent dies.
 import time
 
 from testbed.clusters.printshop import print_on_demand
-from testbed.clusters.printshop.print_on_demand import Shop, by_hand, distribution, expect_runbook, expect_served, order, version
+from testbed.clusters.printshop.print_on_demand import Shop, by_hand, command, distribution, expect_runbook, expect_served, version
 from testbed.clusters.printshop.world import World
 from testbed.hosts.regions import APPLICATION, EAST, WEST
 from testbed.services.aws_account import BUCKETS, INSTANCES, KEYS, STATIC, measure
@@ -27,9 +27,9 @@ def run(world: World) -> None:
 
 
 def a_person_rolls_back_what_no_check_has_seen(world: World, shop: Shop) -> None:
-    order(world, "run", APPLICATION, "application-failure", "--dry-run")
+    command(world, "run", APPLICATION, "application-failure", "--dry-run")
     expect(version(shop, "printapp-api") == "3", "a dry run changes nothing")
-    order(world, "run", APPLICATION, "application-failure")
+    command(world, "run", APPLICATION, "application-failure")
     expect(version(shop, "printapp-api") == "2", "the alias leads to the version before")
 
 
@@ -39,16 +39,16 @@ def a_bad_release_is_rolled_back(world: World, shop: Shop) -> None:
     expect_runbook(world, "application-failure", since)
     measure(shop.aws, EAST, "AWS/ApiGateway/5XXError", 0, 2, ApiName="printapp")
     expect(version(shop, "printapp-api") == "1", "the alias leads to the version before, and no further")
-    expect(any("post-mortem" in one["text"] for one in world.ask("actions")["actions"]), "people are reminded of the post-mortem")
+    expect(any("post-mortem" in one["text"] for one in world.ask("actions")["actions"]), "operators are reminded of the post-mortem")
     world.wait_until_well(EAST)
 
 
 def lost_objects_come_back(world: World, shop: Shop) -> None:
     since, bucket = time.time(), BUCKETS[EAST.name]
-    shop.aws.order("DELETE", f"{bucket}/assets/")
-    shop.aws.order("PUT", f"{bucket}/assets/7.css", "0", __file__)
+    shop.aws.request("DELETE", f"{bucket}/assets/")
+    shop.aws.request("PUT", f"{bucket}/assets/7.css", "0", __file__)
     expect_runbook(world, "content-failure", since)
-    expect(all(shop.aws.order("TEXT", f"{bucket}/assets/{key}") == "body {}" for key in KEYS), "all objects are back")
+    expect(all(shop.aws.request("TEXT", f"{bucket}/assets/{key}") == "body {}" for key in KEYS), "all objects are back")
     world.wait_until_well(EAST)
     again = by_hand(world, EAST, "service", "restore", "assets", "--since", "manifest")
     expect("restored 0 objects" in again, f"a second run finds nothing to do: {again}")
@@ -56,7 +56,7 @@ def lost_objects_come_back(world: World, shop: Shop) -> None:
 
 def what_is_delivered_wrongly_is_fetched_again(world: World, shop: Shop) -> None:
     since, aws = time.time(), shop.aws
-    aws.order("FAULT", f"spoilt {distribution(aws)}", "1")
+    aws.request("FAULT", f"spoilt {distribution(aws)}", "1")
     aws.call("cloudfront", "create_invalidation", DistributionId=distribution(aws), InvalidationBatch={
         "Paths": {"Quantity": 1, "Items": ["/*"]}, "CallerReference": "the copy has become too old"})
     expect_runbook(world, "delivery-failure", since)
@@ -65,7 +65,7 @@ def what_is_delivered_wrongly_is_fetched_again(world: World, shop: Shop) -> None
 
 def a_spare_distribution_takes_the_name_over(world: World, shop: Shop) -> None:
     since, broken = time.time(), distribution(shop.aws)
-    shop.aws.order("FAULT", f"broken {broken}", "1000000")
+    shop.aws.request("FAULT", f"broken {broken}", "1000000")
     expect_runbook(world, "delivery-loss", since)
     spare = distribution(shop.aws)
     expect(spare != broken, f"{STATIC} leads to the other distribution")
@@ -77,7 +77,7 @@ def a_spare_distribution_takes_the_name_over(world: World, shop: Shop) -> None:
 def the_replica_takes_over_for_a_lost_database(world: World, shop: Shop) -> None:
     world.wait_until_movable()
     since = time.time()
-    shop.aws.order("STATE", INSTANCES[EAST.name], EAST.name, "failed")
+    shop.aws.request("STATE", INSTANCES[EAST.name], EAST.name, "failed")
     shop.postgres.lose(EAST)
     expect_runbook(world, "database-failure", since)
     expect_served(world, shop, WEST)
@@ -86,14 +86,14 @@ def the_replica_takes_over_for_a_lost_database(world: World, shop: Shop) -> None
 
 def the_way_home_is_a_planned_move(world: World, shop: Shop) -> None:
     """As the plan's document says."""
-    shop.aws.order("STATE", INSTANCES[EAST.name], EAST.name, "available")
+    shop.aws.request("STATE", INSTANCES[EAST.name], EAST.name, "available")
     for _ in "first", "second":
-        told = by_hand(world, EAST, "database", "rejoin", "main")
-        expect("printapp-db follows printapp-db-replica" in told, f"the old region has a replica: {told}")
-    expect("making a replica" not in told, f"a second run finds nothing to do: {told}")
+        printed = by_hand(world, EAST, "database", "rejoin", "main")
+        expect("printapp-db follows printapp-db-replica" in printed, f"the old region has a replica: {printed}")
+    expect("making a replica" not in printed, f"a second run finds nothing to do: {printed}")
     world.wait_until_movable()
     since = time.time()
-    order(world, "failback", APPLICATION, "--no-follow")
+    command(world, "failback", APPLICATION, "--no-follow")
     expect_runbook(world, "switchover", since)
     expect_served(world, shop, EAST)
     world.wait_until_well(EAST)
@@ -103,8 +103,8 @@ def the_way_home_is_a_planned_move(world: World, shop: Shop) -> None:
 def us_east_1_is_left_without_route_53(world: World, shop: Shop) -> None:
     """No service of AWS answers there, Route 53 takes no request, and the CDN has lost its origin."""
     since = time.time()
-    shop.aws.order("FAULT", f"region {EAST.name}", "1000000")
-    shop.aws.order("FAULT", f"broken {distribution(shop.aws)}", "1000000")
+    shop.aws.request("FAULT", f"region {EAST.name}", "1000000")
+    shop.aws.request("FAULT", f"broken {distribution(shop.aws)}", "1000000")
     world.cluster.kill_region(EAST)
     expect_runbook(world, "region-failure", since)
     expect_served(world, shop, WEST)

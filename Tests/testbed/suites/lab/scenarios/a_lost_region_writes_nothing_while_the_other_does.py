@@ -41,7 +41,7 @@ def a_long_one_ends_all_writes_before_the_epoch_moves(lab: Lab) -> None:
     lab.expect_move(WEST, cut)
     committed, _ = lab.recorded("failover.epochCommitted", cut)
     last = lab.writers.last_taken(EAST)
-    expect(last < committed, f"the last order in the east was asked for {last - cut:.2f} s after the cut, the epoch moved after "
+    expect(last < committed, f"the last write in the east was asked for {last - cut:.2f} s after the cut, the epoch moved after "
            f"{committed - cut:.2f} s")
     lab.wan.join(EAST)
     lab.wait_until_well(WEST)

@@ -86,5 +86,5 @@ def run(lab):
     for address in CONTROLLERS[1:]:
         answered = query(f'sum_over_time(up{{instance="{address}"}}[{span}s]) == on (instance) '
                          f'count_over_time(holdfast_application_frozen{{application="{APPLICATION}"}}[{span}s])')
-        expect(answered, f"each answer of {address} tells of the application")
+        expect(answered, f"each answer of {address} mentions the application")
     lab.wait_for("the rule to see the lost controller", lambda: query('ALERTS{alertname="HoldfastControllerMissing"}'))

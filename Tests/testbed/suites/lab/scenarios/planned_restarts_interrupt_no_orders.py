@@ -70,7 +70,7 @@ def a_lost_controller_is_replaced(lab: Lab) -> None:
     lab.wait_for("c4 to answer", lambda: asked(lab) is not None)
     lab.order("controllers", "replace", LOST.id, NEW.id).must_be(DONE)
     lab.wait_for("the change to be complete", lambda: roles(lab) == {"c1": "member", "c3": "member", "c4": "member"})
-    # People may be told meanwhile, and rightly, that one more loss would fence.
+    # Operators may be notified meanwhile, and rightly, that one more loss would fence.
     lab.expect_serving(EAST, began)
     lab.expect_unmoved(EAST, began)
 

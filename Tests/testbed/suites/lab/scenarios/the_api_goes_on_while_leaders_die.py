@@ -26,7 +26,7 @@ def run(lab):
 
 
 def all_is_answered_and_each_order_is_done_once(lab, caller, browser):
-    is_over, replies, records, orders = threading.Event(), [], [], []
+    is_over, replies, records, requests = threading.Event(), [], [], []
 
     def timed(*request, **headers):
         began = time.monotonic()
@@ -37,10 +37,10 @@ def all_is_answered_and_each_order_is_done_once(lab, caller, browser):
             for path in "/status", "/readiness", "/incidents":
                 timed(path)
 
-    def order():
+    def send():
         while not is_over.wait(0.1):
-            orders.append(f"order {len(orders)}")
-            timed("/actions", {"text": orders[-1], "owner": "jane", "due": "2099-01-01"})
+            requests.append(f"request {len(requests)}")
+            timed("/actions", {"text": requests[-1], "owner": "jane", "due": "2099-01-01"})
 
     def follow():
         for event in caller.events("?after=0"):
@@ -48,7 +48,7 @@ def all_is_answered_and_each_order_is_done_once(lab, caller, browser):
                 records.append(json.loads(event["data"]))
 
     threading.Thread(target=follow, daemon=True).start()
-    programs = [threading.Thread(target=one, daemon=True) for one in (ask, order)]
+    programs = [threading.Thread(target=one, daemon=True) for one in (ask, send)]
     for program in programs:
         program.start()
     for number in range(KILLS):
@@ -64,11 +64,11 @@ def all_is_answered_and_each_order_is_done_once(lab, caller, browser):
     for program in programs:
         program.join()
     times = sorted(took for _, took in replies)
-    print(f"{len(replies)} requests, {len(orders)} of them orders: answered in {times[len(times) // 2]:.2f} s, at the most {times[-1]:.1f} s")
+    print(f"{len(replies)} requests, {len(requests)} of them orders: answered in {times[len(times) // 2]:.2f} s, at the most {times[-1]:.1f} s")
     failed = [reply.text for reply, _ in replies if reply.status != 200]
     expect(not failed, f"all were answered, but {len(failed)}: {failed[:2]}")
     noted = [one["text"] for one in lab.operate("actions", "--output", "json").must_be(DONE).view["actions"]]
-    expect(sorted(noted) == sorted(orders), f"each order was done once: {len(noted)} of {len(orders)}")
+    expect(sorted(noted) == sorted(requests), f"each request was done once: {len(noted)} of {len(requests)}")
     end = caller.ask("/controllers").view["position"]
     lab.wait_for("the stream to reach the end", lambda: len(records) >= end)
     expect([one["position"] for one in records[:end]] == list(range(1, end + 1)), "the stream has each record once, in order")

@@ -5,7 +5,7 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "senders"
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     servers = cluster.servers
     servers.home.do(f"setsid -f runuser -u postgres -- {servers.programs}/pg_basebackup -p {servers.port} -c fast --max-rate 32k "
                     "-X none -F tar -D - >/dev/null 2>&1")

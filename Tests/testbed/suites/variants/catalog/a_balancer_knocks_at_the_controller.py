@@ -15,7 +15,7 @@ while True:
 """
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     monitor = cluster.west.hosts[1]
     monitor.write("/srv/knock.py", KNOCKING)
     monitor.serve("knock", f"/usr/bin/python3 /srv/knock.py {cluster.controller.address}")

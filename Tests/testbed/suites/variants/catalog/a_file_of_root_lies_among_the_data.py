@@ -3,5 +3,5 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     cluster.servers.home.do(f"cd {cluster.servers.data} && install -m 600 postgresql.auto.conf postgresql.auto.conf.bak")

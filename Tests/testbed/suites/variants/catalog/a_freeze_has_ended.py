@@ -3,5 +3,5 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     cluster.holdfast("freeze shop --for 2s --reason 'migration'")

@@ -2,8 +2,8 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "frozen"
+NOTIFIED = "frozen"
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     cluster.holdfast("freeze --reason 'network maintenance'")

@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "/srv/deploy"
+NOTIFIED = "/srv/deploy"
 
 
 def files(cluster: NamespaceCluster) -> None:

@@ -3,7 +3,7 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     model, clone = cluster.east.hosts[1], cluster.west.hosts[1]
     clone.do("systemctl stop holdfast-agent && rm -r /var/lib/holdfast/agent")
     clone.do("base64 -d | tar -C /var/lib -x", model.do("tar -C /var/lib -c holdfast/agent | base64"))

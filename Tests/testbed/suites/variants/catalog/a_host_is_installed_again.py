@@ -3,5 +3,5 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     cluster.servers.away.do("systemctl stop holdfast-agent && rm -r /var/lib/holdfast/agent /run/holdfast/agent && systemctl start holdfast-agent")

@@ -9,5 +9,5 @@ def servers(cluster: NamespaceCluster) -> None:
     cluster.servers.set(max_prepared_transactions=10)
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     cluster.servers.sql(cluster.servers.home, "BEGIN; INSERT INTO orders VALUES ('prepared'); PREPARE TRANSACTION 'tm-1';", "shop")

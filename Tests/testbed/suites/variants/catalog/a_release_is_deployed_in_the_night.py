@@ -5,5 +5,5 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "timeouts locks"
 
 
-def night(cluster: NamespaceCluster) -> None:
+def during_outage(cluster: NamespaceCluster) -> None:
     cluster.servers.sql(cluster.servers.away, "ALTER TABLE orders ADD coupon text NOT NULL DEFAULT ''; VACUUM FULL orders; CHECKPOINT", "shop")

@@ -5,5 +5,5 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "timeouts"
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     cluster.servers.begin_session(cluster.servers.home, "BEGIN; INSERT INTO orders VALUES ('never confirmed');")

@@ -3,6 +3,6 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     cluster.witness.hosts[1].power_off()
     cluster.witness.hosts[1].boot()

@@ -3,6 +3,6 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     for host in cluster.agents:
         host.do("systemctl restart holdfast-agent")

@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "a failover may wait"
+NOTIFIED = "a failover may wait"
 ABOUT = "controller-restart controller-disk"
 
 
@@ -10,7 +10,7 @@ def files(cluster: NamespaceCluster) -> None:
     cluster.plan["detection"]["lease"] = cluster.plan["detection"]["lease"] | {"handover": "40s"}
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     cluster.wait("the shop to serve", lambda: cluster.customer.is_served(cluster.active, 0))
     cluster.controller.do("systemctl stop holdfast-controller")
     cluster.servers.home.do("systemctl restart holdfast-agent")

@@ -2,10 +2,10 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "applied: check queue"
+NOTIFIED = "applied: check queue"
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     cluster.plan["checks"]["queue"] = {"uses": "http", "with": {"url": "{{region.endpoints.web}}/health"}}
     cluster.apply_plan()
     del cluster.plan["checks"]["queue"]

@@ -5,7 +5,7 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "certificates"
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     for host in cluster.servers.hosts:
         cluster.renew_certificate(host)
         host.do("systemctl reload holdfast-agent")

@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "--renew"
+NOTIFIED = "--renew"
 ABOUT = "certificates"
 
 

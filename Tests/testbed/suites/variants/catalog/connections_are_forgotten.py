@@ -3,5 +3,5 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     cluster.controller.do("ss --kill --no-header state established 'sport = :7420'")

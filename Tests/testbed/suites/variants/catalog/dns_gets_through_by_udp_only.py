@@ -3,7 +3,7 @@
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.support.programs import run
 
-TOLD = "over TCP"
+NOTIFIED = "over TCP"
 
 
 def hosts(cluster: NamespaceCluster) -> None:

@@ -5,7 +5,7 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "restart"
 
 
-def night(cluster: NamespaceCluster) -> None:
+def during_outage(cluster: NamespaceCluster) -> None:
     servers = cluster.servers
     with cluster.stopping_the_shop():
         servers.set(servers.away, max_connections=150)

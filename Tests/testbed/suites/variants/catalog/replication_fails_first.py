@@ -9,11 +9,11 @@ from testbed.support.programs import run
 ABOUT = "replication controller-restart"
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     run("nft", "add table inet link { chain through { type filter hook forward priority 0; iifname east oifname west "
                f"tcp sport {cluster.servers.port} drop; }}; }}")
     time.sleep(2)
 
 
-def night(cluster: NamespaceCluster) -> None:
+def during_outage(cluster: NamespaceCluster) -> None:
     run("nft", "delete table inet link")

@@ -3,7 +3,7 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 ABOUT = "replication"
-# After a move home no order is confirmed until the other side has rejoined.
+# After a failback no write is confirmed until the other side has rejoined.
 PAGED = "wait for a synchronous standby"
 EACH_MOVE = True
 

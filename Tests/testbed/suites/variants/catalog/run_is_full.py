@@ -2,14 +2,14 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "disk of /run/holdfast"
+NOTIFIED = "disk of /run/holdfast"
 
 
 def files(cluster: NamespaceCluster) -> None:
     cluster.servers.home.fill("/run", leaving=0.09)
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     cluster.servers.home.fill("/run")
     cluster.servers.home.do("systemctl restart holdfast-agent")
 

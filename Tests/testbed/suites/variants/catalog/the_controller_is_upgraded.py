@@ -5,5 +5,5 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "controller-restart"
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     cluster.controller.do("systemctl restart holdfast-controller")

@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "synchronise"
+NOTIFIED = "synchronise"
 ABOUT = "key"
 
 

@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "filling up"
+NOTIFIED = "filling up"
 # The agent of that host has its state on the same disk.
 PAGED = "the disk of /var/lib/holdfast"
 ABOUT = "controller-disk"

@@ -5,6 +5,6 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "reader"
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     servers = cluster.servers
     servers.away.do(f"systemctl restart {servers.unit}")

@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "disk of /var/lib/postgresql"
+NOTIFIED = "disk of /var/lib/postgresql"
 ABOUT = "data"
 
 

@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "dns.key"
+NOTIFIED = "dns.key"
 ABOUT = "key"
 
 

@@ -2,11 +2,11 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "BADSIG"
+NOTIFIED = "BADSIG"
 ABOUT = "key"
 
 
-def morning(cluster: NamespaceCluster) -> None:
+def after_apply(cluster: NamespaceCluster) -> None:
     cluster.names.make_key()
     cluster.names.host.do("systemctl reload named")
 

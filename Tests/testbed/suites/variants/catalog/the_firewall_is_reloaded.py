@@ -5,7 +5,7 @@ from testbed.clusters.namespace import NamespaceCluster
 ABOUT = "firewall"
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     host = cluster.servers.home
     host.do("nft flush ruleset")
     # Until then the guide promises nothing.

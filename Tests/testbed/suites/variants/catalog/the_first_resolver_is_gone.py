@@ -9,12 +9,12 @@ def outline(cluster: NamespaceCluster) -> None:
     cluster.name_hosts()
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     # Those of the active region are lost with it. With five seconds for each look-up, their rejoin would take minutes.
     for host in (*cluster.west.hosts, *cluster.witness.hosts):
         host.write("/etc/resolv.conf", f"nameserver {cluster.outside.network[54]}\nnameserver {cluster.names.host.address}\n")
 
 
-def night(cluster: NamespaceCluster) -> None:
+def during_outage(cluster: NamespaceCluster) -> None:
     for host in (*cluster.west.hosts, *cluster.witness.hosts):
         host.write("/etc/resolv.conf", f"nameserver {cluster.names.host.address}\n")

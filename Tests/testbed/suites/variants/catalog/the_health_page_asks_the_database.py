@@ -4,7 +4,7 @@ import json
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "fenced in a standby"
+NOTIFIED = "fenced in a standby"
 ABOUT = "page"
 
 

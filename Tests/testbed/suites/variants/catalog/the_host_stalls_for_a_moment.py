@@ -8,7 +8,7 @@ from testbed.clusters.namespace import NamespaceCluster
 STALL = 1.5
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     for _ in range(2):
         cluster.servers.home.do(f"agent=$(cat /run/holdfast-agent.pid) && kill -STOP $agent && sleep {STALL} && kill -CONT $agent")
         # Until the lease is renewed. What customers meet after the last time is put down to the lost region.

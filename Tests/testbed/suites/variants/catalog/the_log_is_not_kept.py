@@ -9,5 +9,5 @@ def servers(cluster: NamespaceCluster) -> None:
     cluster.servers.set(wal_keep_size=0, min_wal_size="32MB")
 
 
-def night(cluster: NamespaceCluster) -> None:
+def during_outage(cluster: NamespaceCluster) -> None:
     cluster.servers.sql(cluster.servers.away, "CREATE TABLE busy (); SELECT pg_switch_wal(); CHECKPOINT; DROP TABLE busy;" * 3)

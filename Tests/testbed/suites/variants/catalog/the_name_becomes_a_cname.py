@@ -3,7 +3,7 @@
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import NAME, ZONE
 
-TOLD = "CNAME"
+NOTIFIED = "CNAME"
 ABOUT = "record addresses policy"
 
 

@@ -3,7 +3,7 @@
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.bind import NAME
 
-TOLD = "AAAA"
+NOTIFIED = "AAAA"
 ABOUT = "record addresses"
 
 

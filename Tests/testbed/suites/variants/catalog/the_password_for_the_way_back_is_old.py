@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "password authentication failed"
+NOTIFIED = "password authentication failed"
 ABOUT = "logins language source"
 
 

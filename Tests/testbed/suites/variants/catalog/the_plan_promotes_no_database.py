@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster, as_yaml
 
-TOLD = "no postgres.promote step"
+NOTIFIED = "no postgres.promote step"
 ABOUT = "notation"
 
 

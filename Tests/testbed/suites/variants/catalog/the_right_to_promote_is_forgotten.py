@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "pg_promote"
+NOTIFIED = "pg_promote"
 
 
 def database(cluster: NamespaceCluster) -> None:

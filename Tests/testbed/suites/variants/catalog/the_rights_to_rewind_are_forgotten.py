@@ -3,7 +3,7 @@
 from testbed.clusters.namespace import NamespaceCluster
 from testbed.services.postgres import FOR_REWINDING
 
-TOLD = "pg_ls_dir"
+NOTIFIED = "pg_ls_dir"
 ABOUT = "source"
 
 

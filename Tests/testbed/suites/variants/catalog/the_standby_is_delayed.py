@@ -3,11 +3,11 @@
 from testbed.clusters.namespace import NamespaceCluster
 
 
-def afternoon(cluster: NamespaceCluster) -> None:
+def after_failback(cluster: NamespaceCluster) -> None:
     cluster.servers.set(cluster.servers.away, recovery_min_apply_delay="1h")
     cluster.servers.sql(cluster.servers.away, "SELECT pg_reload_conf()")
 
 
-def night(cluster: NamespaceCluster) -> None:
+def during_outage(cluster: NamespaceCluster) -> None:
     cluster.servers.away.do(f"sed -i /recovery_min_apply_delay/d {cluster.servers.etc}/postgresql.conf")
     cluster.servers.sql(cluster.servers.away, "SELECT pg_reload_conf()")

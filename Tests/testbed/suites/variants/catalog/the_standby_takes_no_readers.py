@@ -2,7 +2,7 @@
 
 from testbed.clusters.namespace import NamespaceCluster
 
-TOLD = "Hot standby mode is disabled"
+NOTIFIED = "Hot standby mode is disabled"
 ABOUT = "language reader restart replication"
 
 

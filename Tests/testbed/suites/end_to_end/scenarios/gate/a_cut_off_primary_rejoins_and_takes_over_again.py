@@ -1,7 +1,7 @@
 """A region with a PostgreSQL primary is cut off, and the other one takes over.
 
-Its last order comes before the first one there. The old primary then has orders that the new one lacks.
-It becomes a standby again when a person says that it may, keeps these orders in a file, and takes over by a planned move.
+Its last write comes before the first one there. The old primary then has writes that the new one lacks.
+It becomes a standby again when an operator says that it may, keeps these writes in a file, and takes over by a planned move.
 """
 
 import re
@@ -56,23 +56,23 @@ def a_partition_leaves_no_two_primaries(world: World, east: Path, west: Path) ->
 
 
 def an_old_primary_rejoins_and_keeps_its_orders(world: World, postgres: Postgres, west: Path) -> None:
-    parted = world.wait_for("people to see where both parted", lambda: world.ask("objectives")[0]["divergences"])[0]
+    parted = world.wait_for("operators to see where both parted", lambda: world.ask("objectives")[0]["divergences"])[0]
     expect(parted["region"] == EAST.name and parted["loneBytes"] > 0, f"the east has more than the west: {parted}")
     alone = postgres.kept(EAST) - postgres.kept(WEST)
-    expect(alone, "the old primary has orders that the new one lacks")
+    expect(alone, "the old primary has writes that the new one lacks")
 
     agent, config = world.cluster.binaries / "holdfast-agent", world.directory / f"{EAST.agents[0]}.yaml"
-    refusal, told = postgres.rejoin(EAST, agent, config)
+    refusal, printed = postgres.rejoin(EAST, agent, config)
     count = f"{len(alone)} transaction{'s exist' if len(alone) > 1 else ' exists'} only here"
-    expect(count in refusal, f"nothing is replaced before a person has read how much it is: {refusal}")
-    expect(output(told, "lone_commits") == str(len(alone)), f"{len(alone)} orders are only there: {told}")
-    expect(output(told, "fork") == parted["fork"], f"they parted where it was said, {parted}: {told}")
-    expect(output(told, "method") == "rewind", f"not everything is copied: {told}")
-    rows = Path(f"{output(told, 'kept')}.sql").read_text()
-    expect(all(f"'{number}'" in rows for number in alone), f"these orders are in a file: {rows[:2000]}")
+    expect(count in refusal, f"nothing is replaced before an operator has read how much it is: {refusal}")
+    expect(output(printed, "lone_commits") == str(len(alone)), f"{len(alone)} writes are only there: {printed}")
+    expect(output(printed, "fork") == parted["fork"], f"they parted where it was said, {parted}: {printed}")
+    expect(output(printed, "method") == "rewind", f"not everything is copied: {printed}")
+    rows = Path(f"{output(printed, 'kept')}.sql").read_text()
+    expect(all(f"'{number}'" in rows for number in alone), f"these writes are in a file: {rows[:2000]}")
     taken = {one.number for one in orders(west)}
     world.wait_for("the east to have what the west has taken", lambda: taken <= postgres.kept(EAST))
-    expect(not alone & postgres.kept(EAST), "these orders are gone from it")
+    expect(not alone & postgres.kept(EAST), "these writes are gone from it")
 
 
 def it_takes_over_again_by_a_planned_move(world: World, postgres: Postgres, east: Path, west: Path) -> None:
@@ -82,7 +82,7 @@ def it_takes_over_again_by_a_planned_move(world: World, postgres: Postgres, east
     world.expect_move(EAST, moved)
     rejoined = world.step(world.record("execution.ended", since=moved)["execution"], "rejoin")["outputs"]
     expect(rejoined["timeline"] == "3", f"the west follows the east: {rejoined}")
-    expect({one.number for one in orders(west)} <= postgres.kept(EAST), "the east has every order that the west has taken")
+    expect({one.number for one in orders(west)} <= postgres.kept(EAST), "the east has every write that the west has taken")
     taken = world.wait_for("orders to be taken in the east", lambda: {one.number for one in orders(east) if one.asked > moved})
     world.wait_for("the west to have what the east takes", lambda: taken <= postgres.kept(WEST))
 

@@ -26,7 +26,7 @@ def run(world: World) -> None:
     postgres.crash(EAST)
     expect(postgres.ask(EAST, "SHOW transaction_read_only").strip() == "off", "the server itself would take a write again")
 
-    # Others see the region up: that is no failure, but a case for people.
+    # Others see the region up: that is no failure, but a case for operators.
     verdict = world.record("failover.verdictTaken", since=killed)
     expect((verdict["region"], verdict["verdict"]) == (EAST.name, "isolated"), f"it is judged as isolated: {verdict}")
     world.record("notification.delivered", since=killed, matches=lambda one: "is isolated" in one["title"])
@@ -40,4 +40,4 @@ def run(world: World) -> None:
     first = world.wait_for("orders to be taken in the west", lambda: orders(west))[0]
     expect(orders(east)[-1] == last and last.asked < first.taken, "the east takes none all the time")
     expect(not world.fence_is_open(EAST), "its port is still closed")
-    print(f"the last order is taken {last.taken - killed:.2f} s after the agents are killed")
+    print(f"the last write is taken {last.taken - killed:.2f} s after the agents are killed")

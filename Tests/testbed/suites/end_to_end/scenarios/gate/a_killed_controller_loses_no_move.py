@@ -1,4 +1,4 @@
-"""The only controller is killed in the middle of moves: the next one goes on, and no order is lost and no step left out or repeated.
+"""The only controller is killed in the middle of moves: the next one goes on, and no command is lost and no step left out or repeated.
 What hooks printed is still known.
 
 A name server of the zone dies with the region, and delays no move.

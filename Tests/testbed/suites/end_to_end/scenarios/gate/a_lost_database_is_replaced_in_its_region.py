@@ -1,6 +1,6 @@
 """The PostgreSQL primary of a healthy region dies: its spare there takes over with all that was taken, and nothing else moves.
 
-When the old server fails again, now as a standby, the same runbook repairs it, and no order fails.
+When the old server fails again, now as a standby, the same runbook repairs it, and no write fails.
 """
 
 import time
@@ -31,10 +31,10 @@ def the_spare_has_every_order_and_takes_the_next(world: World, postgres: Postgre
     ended = world.record("execution.ended", since=lost)
     expect(ended["outcome"] == "succeeded", f"the runbook is done: {ended}")
     first = world.wait_for("orders to be taken again", lambda: after_a_failure(taken, lost))
-    told = [world.cluster.parameter_file(agent, "database-port").read_text() for agent in (*EAST.agents, *WEST.agents)]
-    expect(told == [f"{SPARE_PORT}\n"] * 2 + [f"{PORT}\n"] * 2, f"each host of the region is told where its database is: {told}")
+    ports = [world.cluster.parameter_file(agent, "database-port").read_text() for agent in (*EAST.agents, *WEST.agents)]
+    expect(ports == [f"{SPARE_PORT}\n"] * 2 + [f"{PORT}\n"] * 2, f"each host of the region is notified where its database is: {ports}")
     noted = {one.number for one in orders(taken)}
-    expect(noted <= spare.kept(), "the spare has every order that was ever taken")
+    expect(noted <= spare.kept(), "the spare has every write that was ever taken")
     world.wait_for("the standby far away to follow it", lambda: noted <= postgres.kept(WEST))
     world.wait_for("the old server to follow it", lambda: noted <= postgres.kept(EAST))
     expect(postgres.state(EAST) == "standby", "the old server takes no writes")
@@ -49,11 +49,11 @@ def a_failed_standby_is_repaired_and_no_order_fails(world: World, postgres: Post
     expect(ended["outcome"] == "succeeded", f"the runbook repairs the standby: {ended}")
     expect(postgres.state(EAST) == "standby", "the old server follows the spare again")
     failed = after_a_failure(taken, began)
-    expect(not failed, f"no order fails meanwhile, but one did before {failed}")
+    expect(not failed, f"no write fails meanwhile, but one did before {failed}")
     expect(not world.journal.all("failover.proposalOpened"), "the region stays where it is")
     world.order("switchover", APPLICATION, "--dry-run").must_be(REFUSED, "swap their names")
 
 
 def after_a_failure(taken: Path, since: float) -> Order | None:
-    """The first order that was taken after one that was not. Each has the next number, also one that fails."""
+    """The first write that was taken after one that was not. Each has the next number, also one that fails."""
     return next((after for before, after in pairwise(orders(taken)) if after.asked > since and after.number > before.number + 1), None)

@@ -28,19 +28,19 @@ GUIDE = DEPLOY / "guide" / "api.md"
 def run(world: World) -> None:
     world.begin(with_drill(PLAN))
     api = API(world)
-    looker, actor = (Caller(api.port, add_token(world, name, role)) for name, role in (("reader", "look"), ("ci", "act")))
-    world.prove(answers_are_what_the_command_line_prints, looker, actor)
-    world.prove(no_way_in_exceeds_its_role, looker, actor)
-    world.prove(the_examples_work_when_pasted, api, looker, actor)
-    world.prove(a_move_is_made_once_though_its_controller_dies, looker, actor)
-    world.prove(other_hosts_are_served_only_with_tls, looker)
-    world.prove(a_removed_token_gets_no_more, looker)
+    viewer, actor = (Caller(api.port, add_token(world, name, role)) for name, role in (("reader", "look"), ("ci", "act")))
+    world.prove(answers_are_what_the_command_line_prints, viewer, actor)
+    world.prove(no_way_in_exceeds_its_role, viewer, actor)
+    world.prove(the_examples_work_when_pasted, api, viewer, actor)
+    world.prove(a_move_is_made_once_though_its_controller_dies, viewer, actor)
+    world.prove(other_hosts_are_served_only_with_tls, viewer)
+    world.prove(a_removed_token_gets_no_more, viewer)
 
 
-def answers_are_what_the_command_line_prints(world: World, looker: Caller, actor: Caller) -> None:
+def answers_are_what_the_command_line_prints(world: World, viewer: Caller, actor: Caller) -> None:
     begun = actor.ask(f"/applications/{APPLICATION}/drills/weekly-greeting/run", {}).must_be(202)
     execution = begun.view["view"]["id"]
-    world.wait_for("the drill's end", lambda: looker.ask(begun.headers["location"].removeprefix("/v1")).view.get("outcome"))
+    world.wait_for("the drill's end", lambda: viewer.ask(begun.headers["location"].removeprefix("/v1")).view.get("outcome"))
     actor.ask("/actions", {"text": "Überall \"prüfen\"", "owner": "jane", "due": "2099-01-15"}).must_be(200)
     actor.ask("/plans", {"source": world.cluster.plan_file(with_drill(PLAN)).read_text() + "# again\n", "reason": "again"}).must_be(200)
     plan = f"/applications/{APPLICATION}/plan"
@@ -49,18 +49,18 @@ def answers_are_what_the_command_line_prints(world: World, looker: Caller, actor
                         f"{plan}/history": f"plan history {APPLICATION}", "/actions": "actions", "/tokens": "token list",
                         f"/executions/{execution}": f"executions show {execution}"}.items():
         printed = world.operate(*words.split(), "--output", "json").must_be(DONE).text
-        expect(looker.ask(path).must_be(200).text == printed, f"{path} is what holdfast {words} prints")
-    expect("# again" not in looker.ask(f"{plan}?version=1").text, "the first version is as it was")
+        expect(viewer.ask(path).must_be(200).text == printed, f"{path} is what holdfast {words} prints")
+    expect("# again" not in viewer.ask(f"{plan}?version=1").text, "the first version is as it was")
     sentence = world.operate("explain", "us-est-1").must_be(USAGE).error.removeprefix("error: ").strip()
-    expect(looker.ask("/regions/us-est-1").must_be(404).view["detail"] == sentence, f"the problem says: {sentence}")
-    journal = looker.ask("/journal?limit=500").text
-    expect('"by" : "token/ci"' in journal and looker.token not in journal and actor.token not in journal, "it has names, and no token")
+    expect(viewer.ask("/regions/us-est-1").must_be(404).view["detail"] == sentence, f"the problem says: {sentence}")
+    journal = viewer.ask("/journal?limit=500").text
+    expect('"by" : "token/ci"' in journal and viewer.token not in journal and actor.token not in journal, "it has names, and no token")
 
 
-def no_way_in_exceeds_its_role(world: World, looker: Caller, actor: Caller) -> None:
+def no_way_in_exceeds_its_role(world: World, viewer: Caller, actor: Caller) -> None:
     freeze = {"reason": "a try"}
-    looker.ask("/freeze", freeze).must_be(403, "the token reader may only look")
-    Caller(looker.port, "holdfast_" + "0" * 64).ask("/status").must_be(401, "not known")
+    viewer.ask("/freeze", freeze).must_be(403, "the token reader may only look")
+    Caller(viewer.port, "holdfast_" + "0" * 64).ask("/status").must_be(401, "not known")
     world.cluster.authority.issue("operator", "bob", may="look")
     # A renewal that does not name the role.
     world.cluster.authority.issue("operator", "bob")
@@ -72,10 +72,10 @@ def no_way_in_exceeds_its_role(world: World, looker: Caller, actor: Caller) -> N
     expect("freeze" not in world.ask("status"), "nothing is frozen")
 
 
-def the_examples_work_when_pasted(world: World, api: API, looker: Caller, actor: Caller) -> None:
-    first, order, deploy, export, chat = (code.replace("/shop", f"/{APPLICATION}")
+def the_examples_work_when_pasted(world: World, api: API, viewer: Caller, actor: Caller) -> None:
+    first, request, deploy, export, chat = (code.replace("/shop", f"/{APPLICATION}")
                                    for code in re.findall(r"(?s)```(?:sh|python)\n(.*?)```", GUIDE.read_text()))
-    variables = {"HOLDFAST_API": api.address, "HOLDFAST_TOKEN": looker.token, "SLACK_SIGNING_SECRET": "signed", "no_proxy": "*"}
+    variables = {"HOLDFAST_API": api.address, "HOLDFAST_TOKEN": viewer.token, "SLACK_SIGNING_SECRET": "signed", "no_proxy": "*"}
     folder = world.directory / "audit"
     folder.mkdir()
 
@@ -86,7 +86,7 @@ def the_examples_work_when_pasted(world: World, api: API, looker: Caller, actor:
     Program(["python3", "-c", chat], world.directory / "chat.log", world.directory, environment=variables)
     world.wait_for("the pipeline to go on", lambda: paste(deploy).returncode == 0)
     world.wait_for("the chat to say yes", lambda: slash(APPLICATION, "signed") == f"{APPLICATION}: yes, to {WEST.name}")
-    expect(json.loads(paste(order).stdout)["view"]["isDryRun"], "the first order is a dry run")
+    expect(json.loads(paste(request).stdout)["view"]["isDryRun"], "the first request is a dry run")
     expect(slash(APPLICATION, "forged") == "401" and "did you mean" in slash("printap", "signed"), "the chat refuses and explains")
     for wrong in {"HOLDFAST_TOKEN": "none"}, {"HOLDFAST_API": "http://127.0.0.1:1/v1"}:
         expect(paste(deploy, **wrong).returncode and paste(export, **wrong).returncode, f"no answer is no yes: {wrong}")
@@ -115,12 +115,12 @@ def slash(text: str, secret: str) -> str:
     return json.load(answer)["text"] if answer.status == 200 else str(answer.status)
 
 
-def a_move_is_made_once_though_its_controller_dies(world: World, looker: Caller, actor: Caller) -> None:
+def a_move_is_made_once_though_its_controller_dies(world: World, viewer: Caller, actor: Caller) -> None:
     world.wait_until_movable()
     moves, move = f"/applications/{APPLICATION}/moves", {"kind": "switchover", "reason": "patching"}
-    looker.ask(moves, move | {"dryRun": True}).must_be(200)
+    viewer.ask(moves, move | {"dryRun": True}).must_be(200)
     actor.ask(moves, move | {"dryrun": True}).must_be(400, "dryRun")
-    events = looker.events()
+    events = viewer.events()
     start, began = int(next(events)["id"]), time.time()
     first = actor.ask(moves, move, idempotency_key="patch-1").must_be(202)
     seen = [next(one for one in events if one["event"] == "record")]
@@ -132,29 +132,29 @@ def a_move_is_made_once_though_its_controller_dies(world: World, looker: Caller,
     again = actor.ask(moves, move, idempotency_key="patch-1").must_be(202)
     expect(again.text == first.text, f"the repetition gets the first answer: {again.text}")
     actor.ask(moves, move | {"target": EAST.name}, idempotency_key="patch-1").must_be(409, "key-reused")
-    end = looker.ask("/controllers").view["position"]
-    rest = takewhile(lambda one: one["event"] != "beat" or json.loads(one["data"])["position"] < end, looker.events(last_event_id=seen[0]["id"]))
+    end = viewer.ask("/controllers").view["position"]
+    rest = takewhile(lambda one: one["event"] != "beat" or json.loads(one["data"])["position"] < end, viewer.events(last_event_id=seen[0]["id"]))
     seen += [one for one in rest if one["event"] == "record"]
     expect([int(one["id"]) for one in seen] == list(range(start + 1, start + 1 + len(seen))), "the events go on where they were")
     kinds = [json.loads(one["data"])["event_kind"] for one in seen]
     expect(kinds.count("failover.proposalOpened") == 1 and "controllers.leaderElected" in kinds, f"one move, and a new leader: {kinds}")
 
 
-def other_hosts_are_served_only_with_tls(world: World, looker: Caller) -> None:
+def other_hosts_are_served_only_with_tls(world: World, viewer: Caller) -> None:
     world.operate("api", "--listen", "0.0.0.0:7426").must_be(USAGE, "unencrypted")
     certificate, key = world.directory / "api.crt", world.directory / "api.key"
     programs.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=api",
             "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate)
     api = API(world, "--tls-cert", str(certificate), "--tls-key", str(key))
     connection = http.client.HTTPSConnection("127.0.0.1", api.port, context=ssl.create_default_context(cafile=certificate))
-    connection.request("GET", "/v1/census", headers={"authorization": f"Bearer {looker.token}"})
+    connection.request("GET", "/v1/census", headers={"authorization": f"Bearer {viewer.token}"})
     answer = connection.getresponse()
     expect(len(json.load(answer)["regions"]) == 3 and answer.headers["strict-transport-security"], "it answers over TLS")
 
 
-def a_removed_token_gets_no_more(world: World, looker: Caller) -> None:
-    events = looker.events()
+def a_removed_token_gets_no_more(world: World, viewer: Caller) -> None:
+    events = viewer.events()
     next(events)
     world.operate("token", "remove", "reader").must_be(DONE)
-    looker.ask("/status").must_be(401)
+    viewer.ask("/status").must_be(401)
     expect("was removed" in list(events)[-1]["data"], "its stream says so, and ends")
