@@ -21,12 +21,12 @@ def run(lab):
     console, browser = Console(lab, "--controller", follower.address), Browser(lab)
     browser.open(console.address)
     browser.read(APPLICATION, "h1")
-    lab.prove(all_is_answered_and_each_order_is_done_once, caller, browser)
+    lab.prove(all_is_answered_and_each_command_is_done_once, caller, browser)
     browser.end()
 
 
-def all_is_answered_and_each_order_is_done_once(lab, caller, browser):
-    is_over, replies, records, requests = threading.Event(), [], [], []
+def all_is_answered_and_each_command_is_done_once(lab, caller, browser):
+    is_over, replies, records, commands = threading.Event(), [], [], []
 
     def timed(*request, **headers):
         began = time.monotonic()
@@ -39,8 +39,8 @@ def all_is_answered_and_each_order_is_done_once(lab, caller, browser):
 
     def send():
         while not is_over.wait(0.1):
-            requests.append(f"request {len(requests)}")
-            timed("/actions", {"text": requests[-1], "owner": "jane", "due": "2099-01-01"})
+            commands.append(f"command {len(commands)}")
+            timed("/actions", {"text": commands[-1], "owner": "jane", "due": "2099-01-01"})
 
     def follow():
         for event in caller.events("?after=0"):
@@ -64,11 +64,11 @@ def all_is_answered_and_each_order_is_done_once(lab, caller, browser):
     for program in programs:
         program.join()
     times = sorted(took for _, took in replies)
-    print(f"{len(replies)} requests, {len(requests)} of them orders: answered in {times[len(times) // 2]:.2f} s, at the most {times[-1]:.1f} s")
+    print(f"{len(replies)} requests, {len(commands)} of them commands: answered in {times[len(times) // 2]:.2f} s, at the most {times[-1]:.1f} s")
     failed = [reply.text for reply, _ in replies if reply.status != 200]
     expect(not failed, f"all were answered, but {len(failed)}: {failed[:2]}")
     noted = [one["text"] for one in lab.operate("actions", "--output", "json").must_be(DONE).view["actions"]]
-    expect(sorted(noted) == sorted(requests), f"each request was done once: {len(noted)} of {len(requests)}")
+    expect(sorted(noted) == sorted(commands), f"each command was done once: {len(noted)} of {len(commands)}")
     end = caller.ask("/controllers").view["position"]
     lab.wait_for("the stream to reach the end", lambda: len(records) >= end)
     expect([one["position"] for one in records[:end]] == list(range(1, end + 1)), "the stream has each record once, in order")

@@ -73,7 +73,7 @@ def no_way_in_exceeds_its_role(world: World, viewer: Caller, actor: Caller) -> N
 
 
 def the_examples_work_when_pasted(world: World, api: API, viewer: Caller, actor: Caller) -> None:
-    first, request, deploy, export, chat = (code.replace("/shop", f"/{APPLICATION}")
+    first, command, deploy, export, chat = (code.replace("/shop", f"/{APPLICATION}")
                                    for code in re.findall(r"(?s)```(?:sh|python)\n(.*?)```", GUIDE.read_text()))
     variables = {"HOLDFAST_API": api.address, "HOLDFAST_TOKEN": viewer.token, "SLACK_SIGNING_SECRET": "signed", "no_proxy": "*"}
     folder = world.directory / "audit"
@@ -86,7 +86,7 @@ def the_examples_work_when_pasted(world: World, api: API, viewer: Caller, actor:
     Program(["python3", "-c", chat], world.directory / "chat.log", world.directory, environment=variables)
     world.wait_for("the pipeline to go on", lambda: paste(deploy).returncode == 0)
     world.wait_for("the chat to say yes", lambda: slash(APPLICATION, "signed") == f"{APPLICATION}: yes, to {WEST.name}")
-    expect(json.loads(paste(request).stdout)["view"]["isDryRun"], "the first request is a dry run")
+    expect(json.loads(paste(command).stdout)["view"]["isDryRun"], "the first command is a dry run")
     expect(slash(APPLICATION, "forged") == "401" and "did you mean" in slash("printap", "signed"), "the chat refuses and explains")
     for wrong in {"HOLDFAST_TOKEN": "none"}, {"HOLDFAST_API": "http://127.0.0.1:1/v1"}:
         expect(paste(deploy, **wrong).returncode and paste(export, **wrong).returncode, f"no answer is no yes: {wrong}")
