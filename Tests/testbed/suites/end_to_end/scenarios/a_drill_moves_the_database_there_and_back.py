@@ -25,8 +25,8 @@ def run(world: World) -> None:
     postgres = begin(world, with_drills(with_planned_moves(with_promotion(looked_at(PLAN)))))
     taken = postgres.start_customer("customer", WITNESS, EAST, WEST)
     world.wait_for("orders to be taken", lambda: len(orders(taken)) > 100)
-    world.prove(nothing_moves_until_people_agree)
-    world.prove(it_moves_there_and_back_and_loses_no_order, postgres, taken)
+    world.prove(nothing_moves_until_operators_agree)
+    world.prove(it_moves_there_and_back_and_loses_no_write, postgres, taken)
     world.prove(a_failure_of_the_standby_cuts_it_short, taken)
 
 
@@ -46,12 +46,12 @@ def hours(first: int, last: int) -> str:
     return "-".join(f"{now + timedelta(hours=hour):%H:%M}" for hour in (first, last))
 
 
-def nothing_moves_until_people_agree(world: World) -> None:
+def nothing_moves_until_operators_agree(world: World) -> None:
     world.wait_for("the drill to be due", lambda: "waits: no one has agreed yet" in world.operate("drill", "list").text)
     world.expect_unmoved(EAST, 0)
 
 
-def it_moves_there_and_back_and_loses_no_order(world: World, postgres: Postgres, taken: Path) -> None:
+def it_moves_there_and_back_and_loses_no_write(world: World, postgres: Postgres, taken: Path) -> None:
     agreed = time.time()
     world.order("approve", world.ask("status")["questions"][0]["id"]).must_be(DONE)
     world.expect_move(WEST, agreed)

@@ -47,13 +47,13 @@ def run(world: World) -> None:
     found = hooks.of_first_agents(copy=copy, warm=warm, done=done, undone=undone, heard=heard, lost=lost)
     world.begin(with_steps_before_dns(PLAN, STEPS, "warm"), found)
     world.prove(its_lines_are_seen_while_it_runs)
-    world.prove(a_failed_one_waits_for_a_person_who_retries_or_skips_it, copy, warm)
-    world.prove(a_person_aborts_what_waits)
+    world.prove(a_failed_one_waits_for_an_operator_who_retries_or_skips_it, copy, warm)
+    world.prove(an_operator_aborts_what_waits)
 
     apply(world, with_hooks_before_dns(PLAN, "done", "undone").replace("        timeout: 1m\n", f"        timeout: 1m\n{RETRY}"))
     world.prove(only_what_was_not_done_is_repeated, done, undone)
     apply(world, with_hooks_before_dns(PLAN, "heard", "lost"))
-    world.prove(an_order_that_was_lost_is_given_again, heard, lost)
+    world.prove(a_request_that_was_lost_is_sent_again, heard, lost)
 
 
 def its_lines_are_seen_while_it_runs(world: World) -> None:
@@ -62,13 +62,13 @@ def its_lines_are_seen_while_it_runs(world: World) -> None:
     world.wait_for("the first line of the hook", lambda: follower.saw("blue part 1"))
     expect(world.step(execution, "copy")["state"] == "running", "its line is seen while the hook runs")
     (world.directory / "seen").touch()
-    wait_for_person(world, execution)
+    wait_for_operator(world, execution)
     printed = [line["text"].strip() for line in world.execution(execution)["output"]]
     expect(all(f"blue part {part}" in printed for part in range(1, 5)), f"`executions show` has its lines: {printed}")
     expect(world.step(execution, "copy")["outputs"] == {"version": "7"}, "its output is kept")
 
 
-def a_failed_one_waits_for_a_person_who_retries_or_skips_it(world: World, copy: hooks.Hook, warm: hooks.Hook) -> None:
+def a_failed_one_waits_for_an_operator_who_retries_or_skips_it(world: World, copy: hooks.Hook, warm: hooks.Hook) -> None:
     execution = world.record("execution.started")["id"]
     failed = world.step(execution, "warm")
     expect(failed["state"] == "failed" and "exit code 7" in failed["reason"], f"the failure says why: {failed}")
@@ -89,10 +89,10 @@ def a_failed_one_waits_for_a_person_who_retries_or_skips_it(world: World, copy: 
     expect((copy.runs, warm.runs) == (1, 2), f"each hook ran as often as it was tried: {copy.runs}, {warm.runs}")
 
 
-def a_person_aborts_what_waits(world: World) -> None:
+def an_operator_aborts_what_waits(world: World) -> None:
     world.wait_until_movable()
     execution = begin_move(world, EAST)
-    wait_for_person(world, execution)
+    wait_for_operator(world, execution)
     world.order("executions", "abort", execution, reason="not today").must_be(DONE)
     world.operate("executions", "follow", execution).must_be(FAILED, "aborted")
     aborted = world.record("execution.aborted", matches=lambda one: one["execution"] == execution)
@@ -118,7 +118,7 @@ def only_what_was_not_done_is_repeated(world: World, done: hooks.Hook, undone: h
     expect((done.runs, undone.runs) == (1, 2), f"one was done, the other was not: {done.runs}, {undone.runs}")
 
 
-def an_order_that_was_lost_is_given_again(world: World, heard: hooks.Hook, lost: hooks.Hook) -> None:
+def a_request_that_was_lost_is_sent_again(world: World, heard: hooks.Hook, lost: hooks.Hook) -> None:
     """It is not in doubt: the next controller asks the agents, who have never heard of it."""
     began = time.time()
     begin_move(world, WEST)
@@ -150,7 +150,7 @@ def wait_until_it_runs(world: World, hook: hooks.Hook) -> None:
     world.wait_for(f"the hook {hook.name}", lambda: hook.runs)
 
 
-def wait_for_person(world: World, execution: str) -> None:
+def wait_for_operator(world: World, execution: str) -> None:
     world.wait_for("an operator to be waited for", lambda: world.execution(execution)["state"] == "waitingForPerson")
 
 

@@ -50,7 +50,7 @@ def run(world: World) -> None:
     better = changed(plan, DNS, PAGES + DNS)
     world.prove(a_changed_plan_reaches_the_agents, better)
     world.prove(a_bad_plan_is_refused_with_its_place, better)
-    world.prove(a_hook_that_cannot_start_is_told_before_a_move)
+    world.prove(a_hook_that_cannot_start_is_reported_before_a_move)
     world.prove(no_plan_is_applied_under_a_move, plan, copy)
     world.prove(a_record_without_its_token_stops_a_move)
     world.prove(a_revoked_agent_is_shut_out_and_a_renewed_one_is_not)
@@ -125,7 +125,7 @@ def a_bad_plan_is_refused_with_its_place(world: World, better: str) -> None:
     expect(checks(world) == {"api", "pages"}, "and so are the checks")
 
 
-def a_hook_that_cannot_start_is_told_before_a_move(world: World) -> None:
+def a_hook_that_cannot_start_is_reported_before_a_move(world: World) -> None:
     texts = {file: file.read_text() for file in (world.directory / f"{agent}.yaml" for agent in WEST.agents)}
     for file, text in texts.items():
         file.write_text(changed(text, '"/bin/sh"', '"/bin/no-such-sh"'))

@@ -23,7 +23,7 @@ def run(world: World) -> None:
     world.prove(what_a_pager_refuses_stands_in_the_journal, pager, killed)
     incident = world.prove(operators_are_remembered_in_the_incident, killed)
     world.prove(the_end_of_the_freeze_lets_it_go, killed, incident)
-    world.prove(a_second_failover_waits_for_a_person)
+    world.prove(a_second_failover_waits_for_an_operator)
 
     # From now on every failover is a question, however soon after the last.
     asking = changed(PLAN, "mode: automatic", "mode: approval")
@@ -82,7 +82,7 @@ def the_end_of_the_freeze_lets_it_go(world: World, killed: float, incident: str)
     expect(said == (OPERATOR, "migration", "done"), f"who froze, and why: {said}")
 
 
-def a_second_failover_waits_for_a_person(world: World) -> None:
+def a_second_failover_waits_for_an_operator(world: World) -> None:
     revive(world, EAST, active=WEST)
     killed = time.time()
     world.cluster.kill_region(WEST)

@@ -46,15 +46,15 @@ def run(world: World) -> None:
     browser.read("2 applications", "h1")
     browser.expect_usable()
     for story in (
-        readiness_has_the_trouble_first, objectives_have_their_curve, a_drill_is_run_from_the_calendar, two_versions_are_compared,
-        an_action_is_done_and_the_journal_has_it, a_region_opens_to_what_is_not_well, who_may_only_look_can_press_nothing,
+        readiness_has_the_problem_first, objectives_have_their_curve, a_drill_is_run_from_the_calendar, two_versions_are_compared,
+        an_action_is_done_and_the_journal_has_it, a_region_opens_to_what_is_not_well, a_viewer_can_press_nothing,
     ):
         world.prove(story, browser)
     browser.end()
     world.prove(the_printed_line_forwards_it_over_ssh)
 
 
-def readiness_has_the_trouble_first(world: World, browser: Browser) -> None:
+def readiness_has_the_problem_first(world: World, browser: Browser) -> None:
     browser.show(PHONE)
     browser.press("More")
     browser.read("Would a failover succeed now?")
@@ -133,7 +133,7 @@ def a_region_opens_to_what_is_not_well(world: World, browser: Browser) -> None:
     browser.read("None.", "#chosen")
 
 
-def who_may_only_look_can_press_nothing(world: World, browser: Browser) -> None:
+def a_viewer_can_press_nothing(world: World, browser: Browser) -> None:
     world.cluster.authority.issue("operator", "bob", may="look")
     files = world.cluster.authority.files("bob")
     console = Console(world, "--cert", files["certificate"], "--key", files["key"])

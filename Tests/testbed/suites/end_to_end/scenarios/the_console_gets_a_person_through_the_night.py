@@ -42,7 +42,7 @@ def run(world: World) -> None:
     world.prove(one_press_says_yes, browser, killed)
     world.prove(a_failed_step_is_read_and_retried_by_keyboard, browser, repaired, killed)
     world.prove(the_incident_gets_a_note_and_a_report, browser)
-    world.prove(the_way_home_needs_no_script, browser)
+    world.prove(the_failback_needs_no_script, browser)
     world.prove(what_is_too_much_is_closed, console, browser)
     world.prove(a_page_without_its_console_says_so, console, browser)
     browser.end()
@@ -160,7 +160,7 @@ def the_incident_gets_a_note_and_a_report(world: World, browser: Browser) -> Non
     browser.expect_usable()
 
 
-def the_way_home_needs_no_script(world: World, browser: Browser) -> None:
+def the_failback_needs_no_script(world: World, browser: Browser) -> None:
     browser.keys("g", "a")
     browser.press("Fail back to it")
     browser.read("Dry run: it is denied")

@@ -18,15 +18,15 @@ SECONDS = 240
 def run(world: World) -> None:
     shop = print_on_demand.begin(world)
     for story in (
-        a_person_rolls_back_what_no_check_has_seen, a_bad_release_is_rolled_back, lost_objects_come_back,
+        an_operator_rolls_back_what_no_check_has_seen, a_bad_release_is_rolled_back, lost_objects_come_back,
         what_is_delivered_wrongly_is_fetched_again, a_spare_distribution_takes_the_name_over,
-        the_replica_takes_over_for_a_lost_database, the_way_home_is_a_planned_move, us_east_1_is_left_without_route_53,
+        the_replica_takes_over_for_a_lost_database, the_failback_is_a_planned_move, us_east_1_is_left_without_route_53,
     ):
         world.prove(story, shop)
     print_on_demand.expect_nothing_refused(shop)
 
 
-def a_person_rolls_back_what_no_check_has_seen(world: World, shop: Shop) -> None:
+def an_operator_rolls_back_what_no_check_has_seen(world: World, shop: Shop) -> None:
     command(world, "run", APPLICATION, "application-failure", "--dry-run")
     expect(version(shop, "printapp-api") == "3", "a dry run changes nothing")
     command(world, "run", APPLICATION, "application-failure")
@@ -84,7 +84,7 @@ def the_replica_takes_over_for_a_lost_database(world: World, shop: Shop) -> None
     expect("run verify:integrations" in shop.scripts, f"the checks after a recovery have run: {shop.scripts}")
 
 
-def the_way_home_is_a_planned_move(world: World, shop: Shop) -> None:
+def the_failback_is_a_planned_move(world: World, shop: Shop) -> None:
     """As the plan's document says."""
     shop.aws.request("STATE", INSTANCES[EAST.name], EAST.name, "available")
     for _ in "first", "second":

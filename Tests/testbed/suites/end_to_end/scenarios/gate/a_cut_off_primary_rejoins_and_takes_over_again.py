@@ -30,7 +30,7 @@ def run(world: World) -> None:
     world.wait_for("orders to be taken in the east", lambda: len(orders(east)) > 100)
     expect(not orders(west), "the standby takes none")
     world.prove(a_partition_leaves_no_two_primaries, east, west)
-    world.prove(an_old_primary_rejoins_and_keeps_its_orders, postgres, west)
+    world.prove(an_old_primary_rejoins_and_keeps_its_writes, postgres, west)
     world.prove(it_takes_over_again_by_a_planned_move, postgres, east, west)
 
 
@@ -55,7 +55,7 @@ def a_partition_leaves_no_two_primaries(world: World, east: Path, west: Path) ->
     print(f"last asked for in the east {last.asked - cut:.2f} s after the cut, first taken in the west {first.taken - cut:.2f} s")
 
 
-def an_old_primary_rejoins_and_keeps_its_orders(world: World, postgres: Postgres, west: Path) -> None:
+def an_old_primary_rejoins_and_keeps_its_writes(world: World, postgres: Postgres, west: Path) -> None:
     parted = world.wait_for("operators to see where both parted", lambda: world.ask("objectives")[0]["divergences"])[0]
     expect(parted["region"] == EAST.name and parted["loneBytes"] > 0, f"the east has more than the west: {parted}")
     alone = postgres.kept(EAST) - postgres.kept(WEST)

@@ -24,7 +24,7 @@ def run(world: World) -> None:
     slow = {part.hook.name: part.hook for part in parts}
     found = hooks.of_region(WEST, **quick) | hooks.of_region(EAST, **slow)
     world.begin(with_hooks_before_dns(PLAN, *NAMES), found)
-    world.prove(a_move_that_was_ordered_happens)
+    world.prove(a_move_that_was_requested_happens)
     world.prove(a_failover_goes_on_where_it_was, *parts)
 
 
@@ -37,7 +37,7 @@ class Part:
         self.hook = hooks.Hook(directory, name, script)
 
 
-def a_move_that_was_ordered_happens(world: World) -> None:
+def a_move_that_was_requested_happens(world: World) -> None:
     ordered = time.time()
     world.order("switchover", APPLICATION, "--to", WEST.name, "--no-follow").must_be(DONE)
     restart(world)

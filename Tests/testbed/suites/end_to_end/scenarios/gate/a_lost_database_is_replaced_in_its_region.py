@@ -21,11 +21,11 @@ SECONDS = 55
 
 def run(world: World) -> None:
     postgres, spare, taken = begin_with_spare(world, world.with_long_leases(PLAN))
-    world.prove(the_spare_has_every_order_and_takes_the_next, postgres, spare, taken)
-    world.prove(a_failed_standby_is_repaired_and_no_order_fails, postgres, taken)
+    world.prove(the_spare_has_every_write_and_takes_the_next, postgres, spare, taken)
+    world.prove(a_failed_standby_is_repaired_and_no_write_fails, postgres, taken)
 
 
-def the_spare_has_every_order_and_takes_the_next(world: World, postgres: Postgres, spare: Spare, taken: Path) -> None:
+def the_spare_has_every_write_and_takes_the_next(world: World, postgres: Postgres, spare: Spare, taken: Path) -> None:
     lost = time.time()
     postgres.lose(EAST)
     ended = world.record("execution.ended", since=lost)
@@ -41,7 +41,7 @@ def the_spare_has_every_order_and_takes_the_next(world: World, postgres: Postgre
     print(f"orders are taken again {first.taken - lost:.2f} s after the database is lost, and none of {len(noted)} is")
 
 
-def a_failed_standby_is_repaired_and_no_order_fails(world: World, postgres: Postgres, taken: Path) -> None:
+def a_failed_standby_is_repaired_and_no_write_fails(world: World, postgres: Postgres, taken: Path) -> None:
     world.wait_until_well(EAST)
     began = time.time()
     postgres.lose(EAST)
