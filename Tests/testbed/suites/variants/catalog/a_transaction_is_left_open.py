@@ -1,0 +1,9 @@
+"""Somebody has typed BEGIN, and gone to lunch."""
+
+from testbed.clusters.namespace import NamespaceCluster
+
+ABOUT = "timeouts"
+
+
+def after_apply(cluster: NamespaceCluster) -> None:
+    cluster.servers.begin_session(cluster.servers.home, "BEGIN; INSERT INTO orders VALUES ('never confirmed');")

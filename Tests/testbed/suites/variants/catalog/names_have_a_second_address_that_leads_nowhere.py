@@ -1,0 +1,14 @@
+"""Who has begun with IPv6, or renumbered, has records for addresses at which nothing answers."""
+
+from testbed.clusters.namespace import NamespaceCluster
+
+ABOUT = "names addresses"
+
+
+def outline(cluster: NamespaceCluster) -> None:
+    cluster.name_hosts()
+
+
+def hosts(cluster: NamespaceCluster) -> None:
+    for host in cluster.agents:
+        cluster.names.add(host.label, f"2001:db8:dead::{host.number}")

@@ -1,0 +1,13 @@
+"""By default a server keeps none of its log, and the new primary is busy while the old one is away."""
+
+from testbed.clusters.namespace import NamespaceCluster
+
+ABOUT = "pieces"
+
+
+def servers(cluster: NamespaceCluster) -> None:
+    cluster.servers.set(wal_keep_size=0, min_wal_size="32MB")
+
+
+def during_outage(cluster: NamespaceCluster) -> None:
+    cluster.servers.sql(cluster.servers.away, "CREATE TABLE busy (); SELECT pg_switch_wal(); CHECKPOINT; DROP TABLE busy;" * 3)

@@ -1,0 +1,170 @@
+"""Draws sets of variants, runs each through the lifecycle, and shrinks those that break a rule; deploy/habits starts this."""
+
+import argparse
+import ast
+import json
+import secrets
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from dataclasses import dataclass
+from pathlib import Path
+
+from testbed.paths import BUILD
+from testbed.suites.variants.rules import RULES
+from testbed.suites.variants.variant import draw, known
+from testbed.support.apart import BOUND, remove
+from testbed.support.programs import NEEDS_PROGRAMS
+
+HERE = Path(__file__).parent
+INCIDENTS = HERE.parent / "incidents"
+#: What failed runs leave.
+KEPT = BUILD / "habits"
+#: Debian's own, which has Debian's modules.
+PYTHON = "/usr/bin/python3"
+#: In seconds: a run that takes longer hangs.
+LONGEST = 900
+
+
+@dataclass
+class Outcome:
+    variants: list[str]
+    seconds: float
+    #: The number of the rule that is broken; none where the test cluster could not be made.
+    rule: int | None = None
+    reason: str = ""
+    #: What this machine lacks for the run.
+    lacks: str = ""
+    #: What the on-call reads in an incident test, and when.
+    read: str = ""
+
+
+class Runner:
+    def __init__(self, binaries: str, shrinks: bool, are_incidents: bool) -> None:
+        self.binaries, self.shrinks = binaries, shrinks and not are_incidents
+        #: The program of one run, and the option that asks for it.
+        self.program, self.option = (INCIDENTS / "runner.py", "--troubles") if are_incidents else (HERE / "lifecycle.py", "--only")
+        self.processes: set[subprocess.Popen[str]] = set()
+        self.is_over = False
+
+    def execute(self, name: str, variants: list[str]) -> Outcome:
+        directory, began = Path(tempfile.mkdtemp(prefix="holdfast-habits-")), time.monotonic()
+        process = subprocess.Popen([*BOUND, PYTHON, "-B", self.program, self.binaries, directory, *variants], text=True,
+                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.processes.add(process)
+        try:
+            said = process.communicate(timeout=LONGEST)[0]
+            result = json.loads(said.splitlines()[-1]) if process.returncode == 0 else {"reason": said}
+        except subprocess.TimeoutExpired:
+            result = {"reason": f"the run takes longer than {LONGEST} s"}
+        finally:
+            process.kill()
+            process.wait()
+            self.processes.remove(process)
+        if "reason" in result and not self.is_over:
+            remove(KEPT / name)
+            shutil.copytree(directory, KEPT / name, ignore=shutil.ignore_patterns("disks"))
+        remove(directory)
+        return Outcome(variants, time.monotonic() - began, **result)
+
+    def shrink(self, name: str, failed: Outcome) -> list[str]:
+        """The fewest of its variants with which the same rule is broken."""
+        fewest = failed.variants
+        for variant in failed.variants:
+            rest = [one for one in fewest if one != variant]
+            if not self.is_over and (tried := self.execute(f"{name}-shrunk", rest)).reason and tried.rule == failed.rule:
+                fewest = rest
+        return fewest
+
+    def judge(self, name: str, variants: list[str]) -> Outcome:
+        outcome = self.execute(name, variants)
+        state = "FAILED" if outcome.reason else "skipped" if outcome.lacks else "ok"
+        title = name if variants == [name] else f"{name}: {', '.join(variants) or 'no variant'}"
+        lines = [f"{state:<8}{outcome.seconds:5.0f} s  {title}", *outcome.lacks.splitlines(), *outcome.read.splitlines()]
+        if outcome.reason:
+            lines += [f"rule {outcome.rule}: {RULES[outcome.rule]}"] if outcome.rule else []
+            fewest = self.shrink(name, outcome) if self.shrinks else variants
+            lines += [*outcome.reason.splitlines(), f"its diary: {KEPT / name / 'diary'}"]
+            lines += [f"again: deploy/habits {self.option} {' '.join(fewest)}"]
+        if not self.is_over:
+            print("\n    ".join(lines), flush=True)
+        return outcome
+
+    def run(self, runs: dict[str, list[str]], at_once: int) -> list[Outcome]:
+        with ThreadPoolExecutor(at_once) as pool:
+            try:
+                return [one.result() for one in as_completed([pool.submit(self.judge, *run) for run in runs.items()])]
+            except BaseException:
+                self.is_over = True
+                pool.shutdown(wait=False, cancel_futures=True)
+                for process in list(self.processes):
+                    process.kill()
+                raise
+
+
+def positive(text: str) -> int:
+    if not text.isdigit() or int(text) < 1:
+        raise argparse.ArgumentTypeError(f"{text} is not a number from 1 on")
+    return int(text)
+
+
+def variant_name(text: str) -> str:
+    if (name := Path(text).stem) not in known():
+        raise argparse.ArgumentTypeError(f"there is no variant {text}; deploy/habits --list has all")
+    return name
+
+
+def incidents() -> list[str]:
+    """Without running them, as with variants."""
+    module = ast.parse((INCIDENTS / "catalog.py").read_text())
+    return [one.name for one in module.body if isinstance(one, ast.FunctionDef)]
+
+
+def incident_name(text: str) -> str:
+    if text not in incidents():
+        raise argparse.ArgumentTypeError(f"there is no incident test {text}; there are {', '.join(incidents())}")
+    return text
+
+
+def arguments() -> argparse.Namespace:
+    options = argparse.ArgumentParser(prog="deploy/habits")
+    which = options.add_mutually_exclusive_group()
+    which.add_argument("--list", action="store_true")
+    which.add_argument("--only", nargs="*", type=variant_name, metavar="NAME")
+    which.add_argument("--troubles", nargs="*", type=incident_name, metavar="NAME")
+    which.add_argument("--seed", type=positive, metavar="N")
+    options.add_argument("--runs", type=positive, default=1, metavar="N")
+    options.add_argument("--at-once", type=positive, default=1, metavar="N")
+    options.add_argument("--no-shrink", action="store_true")
+    options.add_argument("--binaries", help=argparse.SUPPRESS)
+    return options.parse_args()
+
+
+def main() -> int:
+    chosen = arguments()
+    if chosen.list:
+        print("\n".join(f"{one.name}\n    {one.who}" for one in known().values()))
+        return 0
+    if not chosen.binaries:
+        return NEEDS_PROGRAMS
+    for number in signal.SIGTERM, signal.SIGHUP, signal.SIGINT:
+        signal.signal(number, lambda number, _: sys.exit(128 + number))
+    first = chosen.seed or 1 + secrets.randbelow(1_000_000)
+    if chosen.troubles is not None:
+        runs = {name: [name] for name in chosen.troubles or incidents()}
+    elif chosen.only is not None:
+        runs = {f"only-{number}": sorted(set(chosen.only)) for number in range(first, first + chosen.runs)}
+    else:
+        runs = {f"seed-{seed}": draw(seed) for seed in range(first, first + chosen.runs)}
+    outcomes = Runner(chosen.binaries, not chosen.no_shrink, chosen.troubles is not None).run(runs, chosen.at_once)
+    failed, skipped = sum(bool(one.reason) for one in outcomes), sum(bool(one.lacks) for one in outcomes)
+    print(f"runs: {len(outcomes) - failed - skipped} passed, {failed} failed, {skipped} skipped")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
