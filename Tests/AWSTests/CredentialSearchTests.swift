@@ -157,12 +157,12 @@ struct CredentialSearchTests {
             "a person's sign-in",
             ["AWS_PROFILE": "me"],
             config: "[profile me]\nsso_session = acme\n",
-            error: "config:1: the profile me needs a person to sign in (sso_session): use one with keys, role_arn"
+            error: "config:1: the profile me needs an interactive sign-in (sso_session): use one with keys, role_arn"
         ),
         Row(
             "a person's code",
             config: "[default]\nrole_arn = arn:r\nsource_profile = b\nmfa_serial = m\n",
-            error: "needs a person to type a code (mfa_serial)"
+            error: "needs an interactive MFA code (mfa_serial)"
         ),
         Row(
             "a role without keys",

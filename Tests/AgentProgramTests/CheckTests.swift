@@ -135,7 +135,7 @@ import Testing
                 "agent.yaml:\(line + 3): hooks.other: there is no user none-such",
                 "hooks.windows: \(scratch.file("windows")) has line ends of Windows, with which it cannot start: sed -i",
                 "hooks.ancient: \(scratch.file("ancient")) cannot start: its first line names /nowhere/ksh",
-                #"hooks.words: there is no program touch it; write each argument by itself: ["touch", "it"]"#,
+                #"hooks.words: there is no program touch it; write each argument separately: ["touch", "it"]"#,
                 "none.dsn cannot be read: No such file",
             ] {
                 #expect(

@@ -166,7 +166,7 @@ struct InstanceRejoinTests {
     /// It is known by day whether the step could work.
     @Test func checkTellsOfBothInstances() throws {
         let good = try agent.run(east, ["--check"]).output
-        #expect(good.contains("databases.main: instance of its own, available"), "\(good)")
+        #expect(good.contains("databases.main: standalone instance, available"), "\(good)")
         #expect(good.contains("databases.main.rds.source: replica of arn:aws:rds:us-east-1:"), "\(good)")
         let bad = try agent.run(database(old, in: "us-east-1", source: source("none", in: "us-west-2")), ["--check"])
         #expect(
@@ -193,7 +193,7 @@ struct InstanceRejoinTests {
         let seen = HighestSeenFile(directories)
         _ = try seen.open()
         try seen.raise(to: HighestSeen(application: "printapp", epoch: 2))
-        try expectRefusal(east, "epoch 2 has begun, and the order is of epoch 1")
+        try expectRefusal(east, "epoch 2 has begun, and the request is of epoch 1")
         #expect(try instances().map(\.DBInstanceIdentifier) == [old])
     }
 

@@ -123,9 +123,9 @@ struct ParameterCommandTests {
             "[profile lent]\n\(role)[profile fails]\ncredential_process = \(command)\n[profile me]\nsso_session = acme\n"
         )
         let refusals = [
-            "lent": "does not lend the role \(LocalAWS.role): AccessDenied",
+            "lent": "does not grant the role \(LocalAWS.role): AccessDenied",
             "fails": "\(config):4: its credential_process ended with status 3",
-            "me": "\(config):6: the profile me needs a person to sign in (sso_session)",
+            "me": "\(config):6: the profile me needs an interactive sign-in (sso_session)",
             "none": "there is no profile none in \(scratch.file(".aws/credentials")) or \(config)",
         ]
         for (profile, words) in refusals {

@@ -50,7 +50,7 @@ struct ConsoleActionTests {
         let form = try await visit.form("approve Q-7")
         night.status.withLock { $0 = nil }
         let page = await visit.press(form)
-        #expect(page.status == 409 && page.body.contains("cannot tell now what it would cost"))
+        #expect(page.status == 409 && page.body.contains("cannot estimate its cost right now"))
     }
 
     @Test func theEndOfAFreezeOfAllShowsWhatItCostsEachApplication() async throws {
@@ -61,7 +61,7 @@ struct ConsoleActionTests {
         night.status.withLock { [status] in $0 = status }
         let visit = try await Visit(night.controller())
         let page = await visit.get("confirm?order=unfreeze").body
-        #expect(page.contains("bob has frozen all 2 applications") && page.contains("each of them by itself again"))
+        #expect(page.contains("bob has frozen all 2 applications") && page.contains("each of them automatically again"))
         #expect(page.matches(of: /(\w+): go on in/).map(\.1) == ["blog", "printapp"])
         #expect(try await visit.form("unfreeze", on: "confirm?order=unfreeze")["seen"] == "1m30s ")
     }
@@ -120,7 +120,7 @@ struct ConsoleActionTests {
 
     @Test func aDryRunHasTheWarningsOfTheControllers() async throws {
         let page = try await Visit(night.controller()).get("confirm?order=failover+printapp").body
-        #expect(page.contains("it can go, but read this") && page.contains("no hook deploy"))
+        #expect(page.contains("it is allowed, with warnings") && page.contains("no hook deploy"))
     }
 
     @Test func aDeniedMoveOffersWhatItsDenialsNameWhereThatWouldLetItGo() async throws {

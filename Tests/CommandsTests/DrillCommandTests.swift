@@ -47,6 +47,6 @@ struct DrillCommandTests {
             return OperatorAnswer(.done, "", body: .status(status))
         }
         let run = try await Bench([controller]).runAsOperator(["drill", "run", "printapp", "yearly"])
-        #expect(run.code == 0 && run.output.hasSuffix("it moves back by itself; see holdfast drill list\n"))
+        #expect(run.code == 0 && run.output.hasSuffix("it moves back automatically; see holdfast drill list\n"))
     }
 }

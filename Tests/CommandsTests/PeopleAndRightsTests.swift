@@ -61,7 +61,7 @@ struct PeopleAndRightsTests {
         let lines = run.error.split(separator: "\n")
         #expect(run.code == 0 && lines.count == 1, "\(run.error)")
         #expect(lines.first?.hasPrefix("warning: \(Self.plan):34:") == true, "\(run.error)")
-        let words = #"east.yaml has no service assets, and gets no rights for it; did you mean "asets"?"#
+        let words = #"east.yaml has no service assets, and gets no permissions for it; did you mean "asets"?"#
         #expect(run.error.contains(words), "\(run.error)")
     }
 }

@@ -92,7 +92,7 @@ struct RestoreTests {
         ])
         #expect(run.code == 0, "\(run.error)")
         #expect(shelf.logged == ["b.hfb of test", "sealed at 5"])
-        #expect(run.output.contains("b.hfb is good: test up to record 5"))
+        #expect(run.output.contains("b.hfb is valid: test up to record 5"))
     }
 
     @Test func aBackupThatCannotBeFinishedLeavesNoFile() async throws {

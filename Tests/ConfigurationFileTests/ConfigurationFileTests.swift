@@ -151,7 +151,7 @@ struct ConfigurationFileTests {
         ),
         (
             "cluster: demo\n\(Self.tls)}\nrun: systemctl stop shop\n",
-            ".yaml:3: error: run: write each argument by itself: [\"systemctl\", \"stop\", \"shop\"]"
+            ".yaml:3: error: run: write each argument separately: [\"systemctl\", \"stop\", \"shop\"]"
         ),
         ("cluster: demo\n\(Self.tls)}\nwindow: [1\n", ".yaml:3:9: error: not YAML: a comma or a ] is missing"),
         ("cluster: demo\ncluster: two\n\(Self.tls)}\n", "cluster is here more than once"),

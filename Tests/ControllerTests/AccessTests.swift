@@ -68,7 +68,7 @@ import Testing
             #expect(try await bench.ask(Self.add("longer", .look), token: "brief").refusal == .role)
             let end = bench.time.now.instant + .seconds(2)
             try await bench.wait(until: { bench.time.now.instant >= end }, "time stands still")
-            #expect(try await bench.ask(.status, token: "brief").message.contains("ended at"))
+            #expect(try await bench.ask(.status, token: "brief").message.contains("expired at"))
             #expect(try await bench.ask(.removeToken("ci", reason: "test")).outcome == .done)
             #expect(try await bench.ask(.status, token: "ci").refusal == .token)
         }

@@ -73,7 +73,7 @@ struct TLSProbeTests {
         #expect(try await !ask(trustFile: authority.trustFile, daysLeft: 19).isWarning)
         let observation = try await ask(trustFile: authority.trustFile, daysLeft: 20)
         #expect(observation.outcome == .passed && observation.isWarning)
-        #expect(observation.summary == "warning: the certificate ends in 19 days: renew it")
+        #expect(observation.summary == "warning: the certificate expires in 19 days: renew it")
     }
 
     @Test func invalidTrustFileSaysNothingAboutTheServer() async throws {

@@ -175,7 +175,7 @@ struct AgentClientTests {
                 clock.set(end + .milliseconds(1))
                 let event = try await events.first("the end") { $0.text == "disconnected a" }
                 guard case .disconnected(_, let reason) = event else { return }
-                #expect(reason.contains("the certificate ended at"))
+                #expect(reason.contains("the certificate expired at"))
             }
         }
     }

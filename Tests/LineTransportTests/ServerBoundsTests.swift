@@ -122,8 +122,8 @@ struct ServerBoundsTests {
             for number in 1...100 { try await agent.roundTrip(number) }
             #expect(!agent.hasEnded)
             clock.set(end + .milliseconds(1))
-            #expect(try await agent.line("CODE_WRONG_IDENTITY").contains("the certificate ended at"))
-            #expect(try await test.disconnected().contains("the certificate ended at"))
+            #expect(try await agent.line("CODE_WRONG_IDENTITY").contains("the certificate expired at"))
+            #expect(try await test.disconnected().contains("the certificate expired at"))
         }
     }
 
@@ -141,7 +141,7 @@ struct ServerBoundsTests {
                 }
             }
             _ = try await eventually("both reasons") { log.allReasons.count == 2 ? true : nil }
-            #expect(log.count(of: "a peer was not let in") == 2)
+            #expect(log.count(of: "a peer was rejected") == 2)
             #expect(log.allReasons.first?.contains("does not speak TLS") == true, "\(log.allReasons)")
             #expect(log.count(of: "a connection ended") == 0)
         }

@@ -75,7 +75,7 @@ import Testing
             "mode: automatic": "mode: approval", "hook: warm}": "hook: warm}, timeout: 10s",
             "regions:": "objectives: {rto: \(rto)}\ndetection: {lease: {handover: 10s}}\nregions:",
         ])
-        #expect(found.contains("that leaves people") && found.contains("people have only") == isHasty, "\(found)")
+        #expect(found.contains("that leaves operators") && found.contains("operators have only") == isHasty, "\(found)")
     }
 
     @Test(arguments: [("continue", false), ("stop", true)])

@@ -51,7 +51,7 @@ struct MisspellingTests {
         ),
         (
             "  channels:", "  announcements: {on-call: {text: texts/outage.txt, over: It is over.}}\n  channels:",
-            #"people would read "texts/outage.txt"; for what is in that file write {file: texts/outage.txt}"#
+            #"recipients would read "texts/outage.txt"; for what is in that file write {file: texts/outage.txt}"#
         ),
         (
             "  channels:", "  on_call: {turns: [jane], zone: America/NewYork}\n  channels:",

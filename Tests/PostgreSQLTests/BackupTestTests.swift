@@ -159,9 +159,9 @@ import Testing
         let names = try FileManager.default.contentsOfDirectory(atPath: place("archive"))
         let second = try #require(names.filter(WALArchive.isSegment).sorted().dropLast().last)
         try asPostgres("dd", "if=/dev/zero", "of=\(place("archive/\(second)"))", "bs=1M", "count=16")
-        try await expectFailure("the archived log can be read only up to", of: test())
+        try await expectFailure("the WAL archive can be read only up to", of: test())
         try asPostgres("rm", place("archive/\(second)"))
-        try await expectFailure("the archived log lacks \(second)", of: test())
+        try await expectFailure("the WAL archive lacks \(second)", of: test())
     }
 
     @Test func stoppedTestLeavesNothingBehind() async throws {

@@ -137,11 +137,11 @@ import Testing
         }
         await expect("a restore would lose 3h14m, the limit is 3h")
         try archive(8, minutesAgo: 10)
-        await expect("the archived log lacks 000000010000000000000007")
+        await expect("the WAL archive lacks 000000010000000000000007")
         try archive(7, minutesAgo: 20)
         await expect("2 backups, the newest with")
         try store.remove("\(bucket)/log/000000010000000000000002")
-        await expect("restores reach back only 5h, not 9h: the archived log lacks 000000010000000000000002")
+        await expect("restores reach back only 5h, not 9h: the WAL archive lacks 000000010000000000000002")
     }
 
     /// A rule of the bucket takes what is old to Glacier.

@@ -40,7 +40,7 @@ import Testing
         let promotion = try tested.standby().work(.promote(after: nil), for: tested.request())
         try tested.host.see(epoch: 3)
         let refusal = await #expect(throws: PortError.self) { try await promotion.run() }
-        #expect(refusal?.message.contains("epoch 3 has begun, and the order is of epoch 2") == true)
+        #expect(refusal?.message.contains("epoch 3 has begun, and the request is of epoch 2") == true)
         #expect(try tested.isStandby())
     }
 

@@ -81,7 +81,7 @@ import Testing
         try host.dropLog(of: new, behind: further)
         let order = try host.order(on: further, source: new)
         let refusal = await #expect(throws: PortError.self) { try await DatabaseFollow(order).run() }
-        #expect(refusal?.message.contains("no longer has the log") == true, "\(refusal?.message ?? "")")
+        #expect(refusal?.message.contains("no longer has the WAL") == true, "\(refusal?.message ?? "")")
     }
 
     @Test func primaryIsRefusedWithoutWaitingForTheSource() async throws {

@@ -126,7 +126,11 @@ import Testing
     func withoutRoomNothingIsChanged(settings: [String: String]) async throws {
         let (old, new) = try await host.diverged(settings: settings)
         try Program("truncate", "-s", "90T", "\(new.directory)/base/1/99999").expectSuccess()
-        try await expectRefusal("there is no room to replace the data", try host.order(on: old, source: new), of: old)
+        try await expectRefusal(
+            "there is not enough space to replace the data",
+            try host.order(on: old, source: new),
+            of: old
+        )
     }
 
     @Test func settingsAreAsHighAsAtTheSource() async throws {

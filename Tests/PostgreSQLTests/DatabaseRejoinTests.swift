@@ -128,7 +128,7 @@ import Testing
         try await rejoin(old, to: new).mustRun()
         #expect(printed.output("method") == "copy", "\(printed.text)")
         #expect(
-            printed.text.contains("pg_rewind: Done!\nthe source no longer has the log"),
+            printed.text.contains("pg_rewind: Done!\nthe source no longer has the WAL"),
             "started in vain: \(printed.text)"
         )
         try await host.requireEqual(old, new)

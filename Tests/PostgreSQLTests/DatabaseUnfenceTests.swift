@@ -81,7 +81,7 @@ import Testing
         try standby.execute("SELECT pg_promote(wait => false)")
         try await DatabaseFence(try host.order(on: server), stops: false).run()
         try host.holdLease()
-        try await expectRefusal("it may have been ordered to take writes", try unfence(server, standby))
+        try await expectRefusal("it may have been instructed to take writes", try unfence(server, standby))
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
     }
 

@@ -137,7 +137,7 @@ import Testing
         let server = try PostgresServer(following: source)
         let end = try #require(LogPosition(try source.execute("SELECT pg_current_wal_flush_lsn() + 4096")))
         let outcome = Outcome(of: promotion(of: server, after: end))
-        #expect(await eventually { lines.text.contains("waiting for the rest of the source's log, up to \(end)") })
+        #expect(await eventually { lines.text.contains("waiting for the rest of the source's WAL, up to \(end)") })
         #expect(try server.execute("SELECT pg_is_in_recovery()") == "t")
         try source.execute("INSERT INTO orders SELECT generate_series(1, 1000)")
         #expect(await eventually { outcome.value != nil })

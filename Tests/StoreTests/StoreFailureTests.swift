@@ -90,7 +90,7 @@ import Testing
 
             let error = try await firstError { try await scene.append([.noted(String(repeating: "x", count: 500))]) }
             #expect(error.code == .unavailable)
-            #expect(error.message.contains("no room") && error.message.contains("nothing was written"), "\(error)")
+            #expect(error.message.contains("no space") && error.message.contains("nothing was written"), "\(error)")
             let (snapshot, journal) = (try await scene.snapshot, try await scene.journal)
             #expect(UInt64(journal.count) == snapshot.position.rawValue)
             let vote = try await scene.vote(for: 1)

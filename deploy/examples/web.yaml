@@ -35,7 +35,7 @@ dns:
 scenarios:
   region-failure:
     when: {region: active, verdict: [failed, unreachable]}
-    mode: automatic                      # `approval` asks a person first
+    mode: automatic                      # `approval` asks an operator first
     runbook:
       - {id: dns, uses: dns.failover, with: {record: public, to: "{{target}}"}, retry: {attempts: 7, backoff: 2s}}
       - id: verify

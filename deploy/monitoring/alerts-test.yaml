@@ -51,7 +51,7 @@ tests:
         eval_time: 10m
         exp_alerts:
           - exp_labels: {severity: page, application: shop}
-            exp_annotations: {summary: "shop waits for a person: holdfast status shop"}
+            exp_annotations: {summary: "shop waits for an operator: holdfast status shop"}
 
   - name: A lease without a grant to spare counts where it is used, and where there are several controllers
     interval: 1m

@@ -19,7 +19,7 @@ groups:
         expr: max by (application) (holdfast_application_questions) > 0
         for: 5m
         labels: {severity: page}
-        annotations: {summary: "{{ $labels.application }} waits for a person: holdfast status {{ $labels.application }}"}
+        annotations: {summary: "{{ $labels.application }} waits for an operator: holdfast status {{ $labels.application }}"}
 
       # With a single controller no lease ever has a grant to spare.
       - alert: HoldfastWritesAtRisk

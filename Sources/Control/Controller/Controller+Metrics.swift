@@ -25,7 +25,7 @@ extension Controller: MetricsSource {
         metrics.counter("controller_elections_total", "The elections that this process has won.", [:], tally.elections)
         metrics.histogram(
             "controller_commit_seconds",
-            "How long the store took for records of this process.",
+            "How long the store took to commit records of this process.",
             tally.commits
         )
         // Initialise the counters: a series that first appears with a failure would show no increase.
@@ -34,7 +34,7 @@ extension Controller: MetricsSource {
             let count = tally.failedMessages[channel, default: 0]
             metrics.counter(
                 "messages_failed_total",
-                "Tries to tell people that have failed.",
+                "Failed notification attempts.",
                 ["channel": channel.rawValue],
                 count
             )

@@ -199,25 +199,25 @@ extension Controller {
             application: nil,
             incident: nil,
             title: "Test by \(name): nothing is wrong",
-            details: ["It ends by itself in \(Self.testLength.text)."],
+            details: ["It resolves automatically in \(Self.testLength.text)."],
             at: began.wall,
             drill: true
         )
         if let failure = await send(notification, over: channel) {
             return reply(OperatorAnswer(.failed, "\(channel.id) does not work: \(failure)"), to: number)
         }
-        let message = "\(channel.id) has taken the test, which ends by itself in \(Self.testLength.text)"
+        let message = "\(channel.id) has accepted the test, which resolves automatically in \(Self.testLength.text)"
         switch await acknowledgements(of: notification.deduplicationKey, on: channel) {
         case .success: reply(OperatorAnswer(.done, message), to: number)
         case .failure(let error):
-            let problem = "\(message), but does not tell who acknowledges a page: \(error)"
+            let problem = "\(message), but does not report who acknowledges a page: \(error)"
             reply(OperatorAnswer(.failed, problem), to: number)
         }
         try? await ports.time.sleep(until: began.instant + Self.testLength)
         notification.title = "resolved: \(notification.title)"
         (notification.severity, notification.details, notification.at) = (.resolved, [], ports.time.now.wall)
         if let failure = await send(notification, over: channel) {
-            logger.warning("the end of a channel's test was not told", metadata: ["reason": "\(failure)"])
+            logger.warning("the resolution of a channel's test was not sent", metadata: ["reason": "\(failure)"])
         }
     }
 

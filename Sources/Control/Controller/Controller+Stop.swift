@@ -11,7 +11,7 @@ extension Controller {
     package func leave() async {
         guard machine != nil, !isStopping else { return }
         isStopping = true
-        logger.notice("stopping by plan")
+        logger.notice("shutting down gracefully")
         await giveUpLeadership()
         await wait(atMost: Self.longestDrain) { $0.needed.isEmpty }
         handle(.stopOrdered)
@@ -24,7 +24,9 @@ extension Controller {
         guard term != nil else { return }
         let (time, end) = (ports.time, ports.time.now.instant + Self.longestResignation)
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await self.stepDown(after: PortError(.conditionFailed, "the controller stops by plan")) }
+            group.addTask {
+                await self.stepDown(after: PortError(.conditionFailed, "the controller is shutting down gracefully"))
+            }
             group.addTask { try? await time.sleep(until: end) }
             await group.next()
             group.cancelAll()

@@ -218,7 +218,7 @@ package actor Controller {
 
     private static let notWritten = OperatorAnswer(
         .noQuorumOrLeader,
-        "leadership was lost and the journal cannot be written: this try has done nothing; see holdfast status, and try again"
+        "leadership was lost and the journal cannot be written: this attempt has done nothing; see holdfast status, and try again"
     )
 
     private func publishOpinions() async {
@@ -227,7 +227,7 @@ package actor Controller {
             do throws(PortError) {
                 try await ports.store.publish(publication, by: process)
             } catch {
-                logger.warning("opinions not published", metadata: ["reason": "\(error)"])
+                logger.warning("verdicts and health not published", metadata: ["reason": "\(error)"])
             }
         }
     }

@@ -111,7 +111,7 @@ struct LinkPage {
 
     static let invalid = document(
         """
-        <h1>This link leads nowhere</h1>
+        <h1>This link is not valid</h1>
         <p>It may be incomplete, or the controller has just started. Try again, or run <code>holdfast incidents</code>.</p>
         """
     )

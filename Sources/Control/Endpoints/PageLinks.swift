@@ -15,7 +15,7 @@ package struct PageLinks: LinkMaker {
     /// - Throws: ``PortError`` `.rejected` that names the key of the configuration or the file.
     package init(url: String, secretFile: String) throws(PortError) {
         guard url.hasPrefix("https://"), WebAddress(url) != nil, !url.contains("?"), !url.contains("#") else {
-            throw PortError(.rejected, "links.url: \(url) is no address for people: write https://…")
+            throw PortError(.rejected, "links.url: \(url) is not a URL that operators can open: write https://…")
         }
         self.url = url.hasSuffix("/") ? String(url.dropLast()) : url
         let fix = "openssl rand -hex 32 > \(secretFile), and copy it to every controller"

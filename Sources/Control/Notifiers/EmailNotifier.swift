@@ -192,7 +192,7 @@ final class DeferredMail: Sendable {
         Task {
             let outcome = await untilTaken(number, send)
             waiting.withLock { $0.entries.removeAll { $0.number == number } }
-            logger.notice("an e-mail that was put off", metadata: about.merging(["outcome": "\(outcome)"]) { $1 })
+            logger.notice("a deferred e-mail", metadata: about.merging(["outcome": "\(outcome)"]) { $1 })
         }
     }
 
@@ -201,7 +201,7 @@ final class DeferredMail: Sendable {
         for failures in 1..<Self.retry.attempts {
             try? await time.sleep(until: time.now.instant + Self.retry.wait(afterFailures: failures))
             let isWanted = waiting.withLock { $0.entries.contains { $0.number == number } }
-            guard isWanted else { return "newer news followed" }
+            guard isWanted else { return "a newer notification followed" }
             do throws(PortError) {
                 try await send()
                 return "delivered"

@@ -129,7 +129,7 @@ struct PagerDutyAcknowledgements: AcknowledgementReader {
             throw parameters.wrong("url", "must be an http or https URL")
         }
         let timeout = try parameters.timeout(usually: MessagePost.usualTimeout)
-        incidents = MessagePost(url: url, timeout: timeout, web: web, matter: "the question who has acknowledged")
+        incidents = MessagePost(url: url, timeout: timeout, web: web, matter: "the query for acknowledgements")
     }
 
     func acknowledgements(of page: String) async throws(PortError) -> [Acknowledgement] {

@@ -56,7 +56,7 @@ package struct CalendarRotaReader: RotaReader {
             let origin = WebURL(url)?.origin ?? "the calendar's server"
             let isElsewhere = (300..<400).contains(answer.status ?? 0)
             let remedy = isElsewhere ? "; redirects are not followed, so put the final URL into the plan" : ""
-            let detail = "\(origin) answers \(answer.status ?? 0) to the question for the calendar\(remedy)"
+            let detail = "\(origin) answers \(answer.status ?? 0) to the request for the calendar\(remedy)"
             throw PortError(isElsewhere ? .rejected : .unavailable, detail)
         }
         return answer.body

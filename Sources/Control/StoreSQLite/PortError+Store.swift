@@ -47,7 +47,7 @@ extension PortError {
         case .SQLITE_FULL:
             self.init(
                 .unavailable,
-                "no room on the disk of \(directory): nothing was written; free some space there and try again"
+                "no space on the disk of \(directory): nothing was written; free some space there and try again"
             )
         case .SQLITE_CORRUPT, .SQLITE_NOTADB:
             self.init(

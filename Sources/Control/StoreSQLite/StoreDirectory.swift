@@ -63,7 +63,7 @@ package struct StoreDirectory: Hashable, Sendable, CustomStringConvertible {
     /// Changes the owner of files in the directory to the directory's owner.
     func giveToItsOwner(_ files: String...) throws(PortError) {
         var status = stat()
-        guard stat(path, &status) == 0 else { throw Self.systemError("cannot look at \(path)") }
+        guard stat(path, &status) == 0 else { throw Self.systemError("cannot access \(path)") }
         for file in files where chown(file, status.st_uid, status.st_gid) != 0 {
             throw Self.systemError("cannot give \(file) to the owner of \(path)")
         }
@@ -176,7 +176,8 @@ final class StoreSpace: Sendable {
         let disk = HostResource.disks(of: [(directory.path, "no failover can be recorded, and none begins")])
         if let found = watch.withLock({ $0.shortages(of: disk) }).first { return "\(found.subject): \(found.text)" }
         guard isInUse.withLock({ $0 }) else { return nil }
-        return "the disk of \(directory) was full, and the store lives on the last \(Self.size >> 20) MB: make room"
+        return
+            "the disk of \(directory) was full, and the store is using its last \(Self.size >> 20) MB of reserved space: free some space"
     }
 
     /// Enough for the records of hundreds of failovers.

@@ -391,7 +391,7 @@ extension HookRequest {
     /// Why the request is stale; `nil` if it is not.
     fileprivate func refusal(by known: HighestSeen) -> Refusal? {
         if term < known.term, !isPlanted(.staleTermsAreObeyed) {
-            return Refusal(.staleTerm, "term \(term) is over; this agent has had orders of term \(known.term)")
+            return Refusal(.staleTerm, "term \(term) is over; this agent has had commands of term \(known.term)")
         }
         if epoch < known.epoch {
             return Refusal(.staleEpoch, "epoch \(epoch) is over; this agent knows epoch \(known.epoch)")

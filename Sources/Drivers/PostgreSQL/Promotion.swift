@@ -90,7 +90,7 @@ package struct Promotion: Sendable {
                     // After a restart it reads again what it has, and shows only how far that has come.
                     received = [received, standby.received].compactMap { $0 }.max()
                     if let end, received.map({ $0 < end }) ?? true {
-                        status = "waiting for the rest of the source's log, up to \(end)"
+                        status = "waiting for the rest of the source's WAL, up to \(end)"
                     } else if standby.isPaused, try await isRestarted(because: .paused) {
                         requestedAt = nil
                     } else {
@@ -235,7 +235,7 @@ extension ReplicationState.Standby {
 
     fileprivate var progress: String? {
         guard let received, let replayed, replayed < received else { return nil }
-        return "applying the received log: \(replayed.gap(to: received)) bytes left"
+        return "replaying the received WAL: \(replayed.gap(to: received)) bytes left"
     }
 }
 

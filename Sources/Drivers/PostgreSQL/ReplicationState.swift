@@ -145,7 +145,7 @@ package enum ReplicationState: Hashable, Sendable {
             return
         }
         guard let end = row.position("position") else {
-            throw PostgresFailure(.unreachable, "the answer does not tell where the log ends")
+            throw PostgresFailure(.unreachable, "the response does not include the WAL position")
         }
         let standbys = row.number("standbys").flatMap { Int(exactly: $0) } ?? 0
         // The first eight digits of a segment's name (PostgreSQL 15, 70.2.4).

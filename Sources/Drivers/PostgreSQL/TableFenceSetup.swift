@@ -32,7 +32,7 @@ package struct TableFenceSetup: Sendable {
         if let other = present?.text("application"), other != application.rawValue {
             throw PostgresFailure(
                 .unfit,
-                "the database has the fence of \(other): each application needs a database of its own"
+                "the database has the fence of \(other): each application needs its own database"
             )
         }
         if let prepared = present?.text("prepared") {
@@ -70,7 +70,7 @@ package struct TableFenceSetup: Sendable {
             let present = "SELECT FROM pg_event_trigger WHERE evtname = 'holdfast_new_tables'"
             if try connection.ask(present).isEmpty {
                 report(
-                    "new tables are not covered by themselves, because this role may not create event triggers: "
+                    "new tables are not covered automatically, because this role may not create event triggers: "
                         + "run this command again after each change of the schema"
                 )
             }

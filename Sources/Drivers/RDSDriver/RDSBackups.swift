@@ -81,7 +81,7 @@ struct RDSBackupClient: Sendable {
             }
             return .success(BackupJudgement(from: earliest, to: latest, by: limits, at: clock.wall))
         } catch {
-            return .failure(BackupFault(message: "RDS does not tell: \(error.message)", isOurs: true))
+            return .failure(BackupFault(message: "RDS cannot be queried: \(error.message)", isOurs: true))
         }
     }
 }

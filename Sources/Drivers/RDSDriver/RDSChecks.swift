@@ -29,7 +29,7 @@ struct RDSChecks: Sendable {
                 took: ContinuousClock.now - start
             )
         } catch {
-            return .notRun("RDS does not tell: \(error.message)")
+            return .notRun("RDS cannot be queried: \(error.message)")
         }
     }
 
@@ -71,7 +71,7 @@ struct RDSChecks: Sendable {
                 figures: [ReplicationFigure.lag.rawValue: lag / .seconds(1)]
             )
         } catch {
-            return .notRun("AWS does not tell: \(error.message)")
+            return .notRun("AWS cannot be queried: \(error.message)")
         }
     }
 

@@ -36,7 +36,7 @@ struct RDSFence: DatabaseWork, Sendable {
         }
         place = try database.place.connectionString(of: name, in: environment)
         self.print = print
-        if origin == nil { print("this only looks: writes begin again if its region gets a lease") }
+        if origin == nil { print("this only checks: writes begin again if its region gets a lease") }
     }
 
     /// - Throws: why it may still accept writes.

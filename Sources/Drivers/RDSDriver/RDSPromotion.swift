@@ -43,7 +43,7 @@ struct RDSPromotion: DatabaseWork {
         guard end == nil || database.hasPlace else {
             throw PortError(
                 .rejected,
-                "databases.\(name) needs a dsn_file to wait for a log position: add it, or remove at_least"
+                "databases.\(name) needs a dsn_file to wait for a WAL position: add it, or remove at_least"
             )
         }
         self.end = end
@@ -104,9 +104,9 @@ struct RDSPromotion: DatabaseWork {
             switch answer {
             case .success(.standby(let standby)):
                 if let replayed = standby.replayed, replayed >= end {
-                    return print("it has its source's log up to \(end)")
+                    return print("it has its source's WAL up to \(end)")
                 }
-                if pace.isDue { print("waiting until it has its source's log up to \(end)") }
+                if pace.isDue { print("waiting until it has its source's WAL up to \(end)") }
             case .success(let other):
                 // An earlier try has waited, and RDS is promoting it.
                 if request.wasMadeInEpoch { return }
@@ -205,5 +205,5 @@ struct RDSPromotion: DatabaseWork {
 
 extension RDSInstance.State {
     /// One phrase for operators.
-    var summary: String { "\(source.map { "replica of \($0)" } ?? "instance of its own"), \(status)" }
+    var summary: String { "\(source.map { "replica of \($0)" } ?? "standalone instance"), \(status)" }
 }

@@ -80,7 +80,7 @@ package struct BucketDefinition: Sendable, Codable {
     func validate(at key: String) throws(PortError) {
         try Self.validate(name: bucket, at: key)
         guard logFolder != backupFolder else {
-            throw PortError(.rejected, "\(key).log: is where the backups are; give the log a prefix of its own")
+            throw PortError(.rejected, "\(key).log: is where the backups are; give the WAL its own prefix")
         }
     }
 

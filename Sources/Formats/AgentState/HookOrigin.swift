@@ -28,7 +28,7 @@ package struct HookOrigin: Hashable, Sendable {
     package func requireCurrentEpoch(in directories: AgentDirectories) throws(PortError) {
         let newest = try HighestSeenFile.epoch(of: application, in: directories)
         guard newest <= epoch else {
-            throw PortError(.rejected, "epoch \(newest) has begun, and the order is of epoch \(epoch)")
+            throw PortError(.rejected, "epoch \(newest) has begun, and the request is of epoch \(epoch)")
         }
     }
 }

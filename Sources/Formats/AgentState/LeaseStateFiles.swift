@@ -167,5 +167,5 @@ final class HighestSeenFile: Sendable {
 }
 
 extension PortError {
-    static let notRecalled = PortError(.rejected, "nothing may be remembered before it is recalled")
+    static let notRecalled = PortError(.rejected, "state must be loaded before it is saved")
 }

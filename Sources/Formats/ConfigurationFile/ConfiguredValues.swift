@@ -66,7 +66,7 @@ package struct ConfiguredCommand: Hashable, Sendable, Codable, ExpressibleByArra
         let value = try decoder.singleValueContainer()
         if let text = try? value.decode(String.self), text.contains(where: \.isWhitespace) {
             let words = text.split(whereSeparator: \.isWhitespace).map { "\"\($0)\"" }.joined(separator: ", ")
-            let message = "write each argument by itself: [\(words)]"
+            let message = "write each argument separately: [\(words)]"
             throw DecodingError.dataCorrupted(.init(codingPath: decoder.codingPath, debugDescription: message))
         }
         words = try value.decode([String].self)

@@ -91,7 +91,7 @@ extension SetupFinding {
         if !isThere, isMadeByUnit { return .ok("\(key) \(path) will be made by the systemd unit") }
         guard let problem = problem(ofWritingTo: present) else {
             if isFull(present) {
-                return .error("\(key) \(path): its disk is full, so the program cannot start: make room")
+                return .error("\(key) \(path): its disk is full, so the program cannot start: free some space")
             }
             return .ok("\(key) \(path)\(isThere ? "" : " will be made")")
         }
@@ -155,7 +155,7 @@ extension CertificateFiles {
         do throws(TLSError) { context = try TLSContext(mutualTLS) } catch { return (nil, [.error(error.message)]) }
         let renewal = "holdfast pki issue \(subject) --renew"
         if let end = context.certificate?.notAfter, end < now {
-            return (nil, [.error("\(certificate) ended on \(end): \(renewal)")])
+            return (nil, [.error("\(certificate) expired on \(end): \(renewal)")])
         }
         // Peers have the same CA and, if operators have distributed it, the same revocation list.
         do throws(TLSError) { _ = try CertificateProof.prove(context, to: context) } catch {

@@ -372,7 +372,7 @@ package actor Agent {
             if loggedAt.map({ $0 + Self.errorLogInterval <= now }) ?? true {
                 loggedAt = now
                 logger.error(
-                    "the fence is closed, but controllers must not be told: the old lease cannot be removed",
+                    "the fence is closed, but this must not be reported to controllers: the old lease cannot be removed",
                     metadata: ["application": "\(application)", "reason": "\(writes.failure)"]
                 )
             }

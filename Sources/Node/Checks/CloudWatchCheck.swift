@@ -87,7 +87,7 @@ extension LocalCheckRunner {
         let client = DNSClient(eventLoops: MultiThreadedEventLoopGroup.singleton, time: SystemTime(), timeout: limit)
         for name in names.compactMap({ DNSName($0) }) {
             guard let texts = try? await client.texts(at: name) else {
-                return (.notRun, "no resolver tells the TXT record \(name)")
+                return (.notRun, "no resolver returns the TXT record \(name)")
             }
             if texts.map(HostName.canonical).contains(HostName.canonical(spare)) {
                 return (.passed, "\(spare) can take \(alias) over")
@@ -109,7 +109,7 @@ extension LocalCheckRunner {
                 // A failure to publish is what this check detects: the region is then not a valid target.
                 return (.failed, "Route 53 would not follow a move: \(error.message)")
             }
-            return (.passed, "told CloudWatch that the region is \(isActive ? "active" : "not active")")
+            return (.passed, "reported to CloudWatch that the region is \(isActive ? "active" : "not active")")
         }
     }
 

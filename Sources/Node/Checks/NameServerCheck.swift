@@ -111,7 +111,7 @@ private struct NameServerQuestion {
             for record in message.answers + message.authorities {
                 if case .startOfAuthority(let authority) = record.data { return .success(authority.serial) }
             }
-            let summary = "\(server) does not tell the version of the zone of \(name)"
+            let summary = "\(server) does not return the serial of the zone of \(name)"
             return .failure(Failure(outcome: .failed, summary: summary))
         }
     }

@@ -255,11 +255,14 @@ package actor PostgresFence: Fence {
         isFailing = failure != nil
         if let failure {
             log.error(
-                "The database does not take the orders of its fence; what is permitted ends with the lease",
+                "The database does not accept the commands of its fence; what is permitted ends with the lease",
                 metadata: ["application": "\(application)", "reason": "\(failure.message)"]
             )
         } else {
-            log.notice("The database takes the orders of its fence again", metadata: ["application": "\(application)"])
+            log.notice(
+                "The database accepts the commands of its fence again",
+                metadata: ["application": "\(application)"]
+            )
         }
     }
 

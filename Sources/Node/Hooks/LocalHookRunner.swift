@@ -98,7 +98,9 @@ package actor LocalHookRunner: HookRunner {
             return await state(of: entry, definition, variables, timeout: timeout)
         }
         guard HookLedger.canHold(request.key) else {
-            return .refused(Refusal(.malformed, "the order's execution and step cannot be used as the name of a file"))
+            return .refused(
+                Refusal(.malformed, "the request's execution and step cannot be used as the name of a file")
+            )
         }
         if isForgotten {
             let entry = HookLedgerEntry(key: request.key, startedAt: Timestamp(milliseconds: 0))

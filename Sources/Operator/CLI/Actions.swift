@@ -8,9 +8,9 @@ import Reports
 struct ActionsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "actions",
-        abstract: "Lists what was promised after incidents, and which plans are due for a review.",
+        abstract: "Lists post-incident action items, and which plans are due for a review.",
         discussion: """
-            People are reminded of what is due, once a week until it is done. No one is woken.
+            A reminder is sent once a week for each item that is due, until it is done. No one is paged.
             """,
         subcommands: [ActionsListCommand.self, ActionsAddCommand.self, ActionsDoneCommand.self],
         defaultSubcommand: ActionsListCommand.self
@@ -23,7 +23,7 @@ private struct ActionsListCommand: RunnableCommand {
         commandName: "list",
         abstract: "Lists open actions, and the reviews of plans.",
         discussion: """
-            A review is due as often as the plan says under reviews, and a week after customers were without the application, or after \
+            A review is due as often as the plan says under reviews, and a week after an outage, or after \
             the infrastructure has changed.
             """
     )
@@ -42,7 +42,7 @@ private struct ActionsListCommand: RunnableCommand {
 private struct ActionsAddCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add",
-        abstract: "Notes what a person has promised to do.",
+        abstract: "Records an action item.",
         discussion: """
             Name the incident that it is to prevent, so that its report lists the action.
             """
@@ -72,7 +72,7 @@ private struct ActionsAddCommand: RunnableCommand {
 private struct ActionsDoneCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "done",
-        abstract: "Says that an action is done.",
+        abstract: "Marks an action as done.",
         discussion: """
             It is kept: holdfast actions --all lists it.
             """

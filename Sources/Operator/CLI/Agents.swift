@@ -8,7 +8,7 @@ import Reports
 struct AgentsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "agents",
-        abstract: "Lists agents, drains one, and takes it back into use.",
+        abstract: "Lists, drains and undrains agents.",
         discussion: """
             Without a subcommand it lists the agents.
             """,
@@ -47,7 +47,7 @@ private struct AgentsListCommand: RunnableCommand {
         }
         // Scripts expect one line per agent.
         let width = environment.terminal.isInteractive ? environment.terminal.size.columns : nil
-        let none = StyledText(filter == AgentFilter() ? "no agent has connected yet" : "no agent fits", .faint)
+        let none = StyledText(filter == AgentFilter() ? "no agent has connected yet" : "no agent matches", .faint)
         try output.show(views, in: environment, as: views.isEmpty ? [none] : AgentText.lines(views, within: width))
         if let failure { throw failure }
     }
@@ -82,11 +82,11 @@ private struct AgentsCensusCommand: RunnableCommand {
 private struct AgentsDrainCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
-        abstract: "Takes an agent out of use, for example before its host is repaired or removed.",
+        abstract: "Takes an agent out of service, for example before its host is repaired or removed.",
         discussion: """
-            A drained agent gets no new lease, is not given steps of runbooks, and is not missed when it is silent. \
-            When its last lease ends, its fence closes: its host then takes no writes for the applications that the \
-            agent guards.
+            A drained agent gets no new lease, is not given steps of runbooks, and is not reported as missing when it \
+            is silent. When its last lease ends, its fence closes: its host then takes no writes for the applications \
+            that the agent guards.
 
             In the active region, drain an agent only where customers can do without its host. To undo: holdfast \
             agents undrain.
@@ -105,7 +105,7 @@ private struct AgentsDrainCommand: MutatingCommand {
 private struct AgentsUndrainCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "undrain",
-        abstract: "Takes a drained agent back into use.",
+        abstract: "Returns a drained agent to service.",
         discussion: """
             The agent counts as expected again and can get leases.
 

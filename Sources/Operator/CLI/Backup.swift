@@ -102,7 +102,7 @@ extension BackupCheck {
     fileprivate func lines(of file: String, _ times: TimeText) -> [StyledText] {
         let controllers = head.controllers.summary
         return [
-            StyledText("\(file) is good: \(cluster) up to record \(head.position), \(times.both(head.at))", .good),
+            StyledText("\(file) is valid: \(cluster) up to record \(head.position), \(times.both(head.at))", .good),
             StyledText("controllers: \(controllers); taken from \(head.controller)"),
         ]
     }

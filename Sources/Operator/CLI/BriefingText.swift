@@ -32,7 +32,7 @@ struct BriefingText {
             return []
         }
         let troubled = briefings.count { $0.briefing.need != .nothing }
-        let rest = troubled == 0 ? "nothing needs a person" : "\(troubled) of \(briefings.count) need a look"
+        let rest = troubled == 0 ? "no operator action is needed" : "\(troubled) of \(briefings.count) need attention"
         let headline = StyledText("\(worst.service.words(about: worst.applications.names)): \(rest)", worst.service.ink)
         let blocks = shown.map { lines(of: $0) + [Self.row($0.next.purpose, $0.next.command)] }
         let more =
@@ -57,11 +57,11 @@ struct BriefingText {
         [
             doubt(about: application, "no controller answers"),
             "  If most controllers are down, the fences close within seconds and no one can write. Nothing moves, and Holdfast pages no one.",
-            "  Writes go on by themselves when the controllers are back.", "",
+            "  Writes resume automatically when the controllers are back.", "",
         ]
             + lines(
                 of: Briefing.Next(
-                    "if your own network is well, on the host of each controller (\(addresses.joined(separator: ", ")))",
+                    "if your own network is working, on the host of each controller (\(addresses.joined(separator: ", ")))",
                     "systemctl start holdfast-controller"
                 )
             )

@@ -111,7 +111,7 @@ extension CommandLineTool {
 struct HoldfastCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "holdfast",
-        abstract: "Watches your applications and carries out your disaster recovery plans.",
+        abstract: "Monitors your applications and runs your disaster recovery plans.",
         discussion: """
             Exit codes: 0 done, 1 failed, 2 wrong usage, 3 refused by a safety rule, 4 no quorum, no leader or no \
             controller.

@@ -10,8 +10,8 @@ struct DrillCommand: ParsableCommand {
         commandName: "drill",
         abstract: "Lists drills, shows overdue ones, and runs one now.",
         discussion: """
-            A drill runs a scenario while all is well. Where the scenario moves the application, the drill also moves \
-            it back. Without a subcommand it lists the drills.
+            A drill runs a scenario while everything is healthy. Where the scenario moves the application, the drill \
+            also moves it back. Without a subcommand it lists the drills.
             """,
         subcommands: [DrillListCommand.self, DrillDueCommand.self, DrillRunCommand.self],
         defaultSubcommand: DrillListCommand.self
@@ -67,12 +67,12 @@ private struct DrillRunCommand: MutatingCommand {
         commandName: "run",
         abstract: "Runs a drill now and shows its progress; ends with exit code 1 if it failed.",
         discussion: """
-            Use it after a change of what the drill tries. It is refused unless the application is well and nothing \
-            else is under way. If its scenario moves nothing, it needs no break for customers, and it ends at once \
+            Use it after a change to what the drill tests. It is refused unless the application is healthy and nothing \
+            else is under way. If its scenario moves nothing, it needs no downtime, and it ends at once \
             when a recovery, a move or a freeze is wanted.
 
             If its scenario moves the application, customers cannot write during both moves. The command follows the \
-            first one. The application moves back by itself when the drill's stay is over, or sooner with holdfast \
+            first one. The application moves back automatically when the drill's stay is over, or sooner with holdfast \
             failback.
             """
     )
@@ -96,7 +96,7 @@ private struct DrillRunCommand: MutatingCommand {
             guard follow else { return try output.confirm(answer, in: environment) }
             try await output.follow(move, requestedAs: .switchover, answer, from: cluster, in: environment)
             guard output.output == .text else { return }
-            return environment.print(StyledText("it moves back by itself; see holdfast drill list", .faint))
+            return environment.print(StyledText("it moves back automatically; see holdfast drill list", .faint))
         }
         guard case .execution(let begun, _, _) = answer.body else { throw .otherVersion }
         guard follow else { return try output.confirm(answer, in: environment) }

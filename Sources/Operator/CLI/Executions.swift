@@ -110,8 +110,8 @@ private struct ExecutionsRetryCommand: MutatingCommand {
         commandName: "retry",
         abstract: "Retries a step that has failed or is in doubt.",
         discussion: """
-            Remove the cause first. The step gets all its tries again, and the runbook goes on when it succeeds. If \
-            the step is in doubt, look at the host first: it may have taken effect already.
+            Remove the cause first. The step gets all its attempts again, and the runbook goes on when it succeeds. If \
+            the step is in doubt, check the host first: it may have taken effect already.
             """
     )
 

@@ -9,11 +9,11 @@ struct FreezeCommand: MutatingCommand {
         commandName: "freeze",
         abstract: "Stops automatic actions and new moves, of one application or of all.",
         discussion: """
-            Use it during maintenance that Holdfast could take for a failure. While it is frozen, no failover, \
+            Use it during maintenance that Holdfast could mistake for a failure. While it is frozen, no failover, \
             runbook or drill starts, even if the active region fails. What is already running goes on, except \
             drills. Leases, fences, checks and pages go on too, so customers notice nothing.
 
-            To undo: holdfast unfreeze, or let --for run out.
+            To undo: holdfast unfreeze, or let --for expire.
             """
     )
 

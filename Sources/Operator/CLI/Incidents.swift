@@ -10,7 +10,7 @@ struct IncidentsCommand: ParsableCommand {
         commandName: "incidents",
         abstract: "Lists incidents; shows, acknowledges, comments on or resolves one.",
         discussion: """
-            An incident is a trouble that people were told of. Without a subcommand it lists the open ones.
+            An incident is a problem that operators were notified of. Without a subcommand it lists the open ones.
             """,
         subcommands: [
             IncidentsListCommand.self, IncidentsShowCommand.self, IncidentsAckCommand.self, IncidentsNoteCommand.self,
@@ -26,7 +26,7 @@ private struct IncidentsListCommand: RunnableCommand {
         commandName: "list",
         abstract: "Lists open incidents.",
         discussion: """
-            Incidents are resolved automatically when the trouble is over.
+            Incidents are resolved automatically when the problem clears.
             """
     )
 
@@ -46,7 +46,7 @@ private struct IncidentsShowCommand: RunnableCommand {
         commandName: "show",
         abstract: "Shows an incident's timeline.",
         discussion: """
-            The timeline has what Holdfast did, and the notes of people.
+            The timeline has what Holdfast did, and the notes of operators.
             """
     )
 
@@ -66,8 +66,8 @@ private struct IncidentsAckCommand: MutatingCommand {
         commandName: "ack",
         abstract: "Acknowledges an incident: others see that you are working on it.",
         discussion: """
-            No one else is paged about it then, and you lead the work on it unless another person does. The incident stays open \
-            until the trouble is over. Holdfast goes on with what it is doing.
+            No one else is paged about it then, and you become its incident commander unless someone else is. The incident stays open \
+            until the problem clears. Holdfast continues what it is doing.
             """
     )
 
@@ -100,7 +100,7 @@ private struct IncidentsNoteCommand: MutatingCommand {
 private struct IncidentsHandOverCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "hand-over",
-        abstract: "Has another person lead the work on an incident.",
+        abstract: "Hands an incident over to another incident commander.",
         discussion: """
             The first to acknowledge an incident leads it: the incident commander.
             """
@@ -120,7 +120,7 @@ private struct IncidentsResolveCommand: MutatingCommand {
         commandName: "resolve",
         abstract: "Resolves an incident by hand.",
         discussion: """
-            Incidents are resolved automatically when the trouble is over. Use this for one that stays open without \
+            Incidents are resolved automatically when the problem clears. Use this for one that stays open without \
             a reason, such as a test.
             """
     )

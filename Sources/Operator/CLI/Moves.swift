@@ -129,7 +129,7 @@ struct MoveOptions: ParsableArguments {
     /// A bare region name is ambiguous: it could be the source or the target.
     func validate() throws {
         guard let first = others.first else { return }
-        throw ValidationError("\(first) is one word too many; write --to REGION for the region to move to")
+        throw ValidationError("\(first) is an unexpected argument; write --to REGION for the region to move to")
     }
 
     func run(_ request: MoveRequest, in environment: CommandEnvironment) async throws(CommandFailure) {

@@ -8,9 +8,9 @@ import Reports
 struct NotifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "notify",
-        abstract: "Tests the channels by which people are told, and shows who is told what.",
+        abstract: "Tests notification channels, and shows who is notified of what.",
         discussion: """
-            A channel is one way to tell people, such as PagerDuty or Slack. It stands in the plan.
+            A channel is a destination for notifications, such as PagerDuty or Slack. It is defined in the plan.
             """,
         subcommands: [NotifyTestCommand.self, NotifyPreviewCommand.self]
     )
@@ -22,7 +22,7 @@ private struct NotifyTestCommand: MutatingCommand {
         commandName: "test",
         abstract: "Sends a page over one channel, marked as a test.",
         discussion: """
-            It wakes the people that a real page would wake. The page ends by itself a minute later. Nothing else happens.
+            It alerts everyone whom a real page would alert. The page resolves automatically a minute later. Nothing else happens.
             """
     )
 
@@ -38,7 +38,7 @@ private struct NotifyTestCommand: MutatingCommand {
 private struct NotifyPreviewCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "preview",
-        abstract: "Shows who would be told what, and when, while customers are without the application.",
+        abstract: "Shows who would be notified of what, and when, during an outage.",
         discussion: """
             It reads the plan's file, and sends nothing. It needs no controller.
             """

@@ -78,7 +78,7 @@ private enum ObjectivesHistoryText {
     // MARK: Recovery
 
     private static func recoveries(_ view: ObjectivesHistoryView, _ times: TimeText) -> [StyledText] {
-        let what = "time to recover, from the first bad sign or the order until the region was healthy"
+        let what = "time to recover, from the first symptom or the command until the region was healthy"
         let title = heading(view, what, allowed: view.objectives.rto)
         guard !view.recoveries.isEmpty else { return [title, StyledText("  no recovery yet", .faint)] }
         let bar = Bar(whole: (view.recoveries.map(\.took) + [view.objectives.rto ?? .zero]).max() ?? .zero)

@@ -13,7 +13,7 @@ struct PlanCommand: ParsableCommand {
         commandName: "plan",
         abstract: "Checks, applies, compares, shows and prints plans.",
         discussion: """
-            A plan is the YAML file that says how one application is watched and recovered.
+            A plan is the YAML file that says how one application is monitored and recovered.
             """,
         subcommands: [
             PlanKindsCommand.self, PlanLintCommand.self, PlanCheckCommand.self, PlanApplyCommand.self,
@@ -162,10 +162,10 @@ private struct PlanCheckCommand: RunnableCommand {
         abstract: "Checks a plan; with --live also whether its steps would succeed now.",
         discussion: """
             Without --live it does what holdfast plan lint does. With --live it also reports what the agents found at their last \
-            look, up to 30 minutes ago: missing rights, replicas, functions, parameters. The controller that answers tries its own \
+            probe, up to 30 minutes ago: missing permissions, replicas, functions, parameters. The controller that answers tests its own \
             settings for DNS and channels. Nothing is changed. It ends with exit code 1 if a step would fail.
 
-            holdfast ready watches the same for the next failover, and pages.
+            holdfast ready monitors the same for the next failover, and pages.
             """
     )
 
@@ -344,9 +344,9 @@ private struct PlanDiffCommand: RunnableCommand {
 private struct PlanRenderCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "render",
-        abstract: "Prints a plan as a document to act by: each scenario with its commands and steps.",
+        abstract: "Prints a plan as a recovery document: each scenario with its commands and steps.",
         discussion: """
-            For who is on call, for auditors, and for the wall. It needs no controller, but for --live. The document is \
+            For on-call engineers, for auditors, and for printing. It needs no controller, except with --live. The document is \
             Markdown, or with --html one page that needs no other file:
 
             holdfast plan render shop.yaml --html > shop.html
@@ -389,7 +389,7 @@ private struct PlanRenderCommand: RunnableCommand {
 private struct PlanReviewCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "review",
-        abstract: "Says that you have reviewed the applied plan of an application.",
+        abstract: "Records that you have reviewed the applied plan of an application.",
         discussion: """
             The journal keeps who reviewed which version. holdfast actions shows when the next review is due, as often as the plan \
             says under reviews.

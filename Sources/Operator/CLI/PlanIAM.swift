@@ -8,14 +8,14 @@ import Reports
 struct PlanIAMCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "iam",
-        abstract: "Prints the rights in AWS that controllers and agents need for a plan, and no more.",
+        abstract: "Prints the AWS permissions that controllers and agents need for a plan, and no more.",
         discussion: """
-            Name the agents' files to see what each agent needs, one after the other. Each answer is a policy of IAM:
+            Name the agents' files to see what each agent needs, one after the other. Each result is an IAM policy:
 
             holdfast plan iam shop.yaml --agent east.yaml --agent west.yaml
 
-            If the plan names something that an agent's file lacks, that agent gets no rights for it, and a warning \
-            says so.
+            If the plan names something that an agent's file lacks, that agent gets no permissions for it, and a \
+            warning says so.
             """
     )
 

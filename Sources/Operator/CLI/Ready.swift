@@ -9,8 +9,8 @@ struct ReadyCommand: RunnableCommand {
         commandName: "ready",
         abstract: "Answers whether a failover would succeed now, and if not, why.",
         discussion: """
-            It looks at the gates, the agents, the databases, DNS and the controllers, and changes nothing. Each reason comes \
-            with the command that ends it. Holdfast looks by itself all the time, and pages when the answer stays no for \
+            It checks the gates, the agents, the databases, DNS and the controllers, and changes nothing. Each reason comes \
+            with the command that fixes it. Holdfast runs this check continuously, and pages when the answer stays no for \
             5 minutes. It ends with exit code 1 if an application is not ready, or if that is not known yet.
             """
     )

@@ -61,12 +61,12 @@ extension CommandEnvironment {
 struct BreakGlassCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "break-glass",
-        abstract: "Lets a remaining controller go on alone when the quorum is lost for good. Takes two operators.",
+        abstract: "Lets a remaining controller continue alone when the quorum is lost for good. Takes two operators.",
         discussion: """
             Use it only when the majority of the controllers will never come back. First make sure that everything \
             that is left of them is off and stays off: otherwise two regions may write at once.
 
-            The controller goes on from its own journal, as the only member. Every application is then held: it gets \
+            The controller continues from its own journal, as the only member. Every application is then held: it gets \
             no leases and customers cannot write until you say with holdfast declare where it is active. This cannot \
             be undone.
             """

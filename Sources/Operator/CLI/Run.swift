@@ -9,9 +9,9 @@ struct RunCommand: RunnableCommand {
         commandName: "run",
         abstract: "Runs a scenario now that repairs the active region, such as a rollback.",
         discussion: """
-            Use it when customers see trouble that no check has seen. Its steps really run, and it needs no approval. \
-            Look first with --dry-run: that shows what it changes, and how that is undone. For the plan's cool_down \
-            afterwards, no check starts the same scenario again.
+            Use it when customers see a problem that no check has detected. Its steps really run, and it needs no \
+            approval. Run it with --dry-run first: that shows what it changes, and how that is undone. For the plan's \
+            cool_down afterwards, no check starts the same scenario again.
 
             To move the application, use holdfast failover or holdfast switchover.
             """

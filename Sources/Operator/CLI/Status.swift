@@ -10,7 +10,7 @@ struct StatusCommand: RunnableCommand {
         commandName: "status",
         abstract: "Shows whether customers can use the applications, what is wrong, and what to type.",
         discussion: """
-            Start here. The first words say whether customers can use the applications, and the last line is the \
+            Start here. The output begins with whether customers can use the applications, and the last line is the \
             command to type next. Between them are the leader, the regions, and what is open. An arrow in the column \
             VERDICT announces the next verdict. It ends with exit code 4 if there is no leader.
             """
@@ -82,7 +82,7 @@ enum StatusText {
         let seen = "seen by \(view.controller) at \(times.clock(view.at))"
         let rest = StyledText("\(since) · term \(view.term) · \(seen)", .faint)
         let silent = (view.channelTrouble ?? []).map {
-            StyledText("the last message did not get through on ", .bad) + StyledText($0)
+            StyledText("the last notification was not delivered on ", .bad) + StyledText($0)
         }
         return [leader + rest] + undecided(view.undecided, times) + waits(view) + silent
             + freeze(view.freeze, "everything is frozen", times, indent: "")
@@ -96,7 +96,7 @@ enum StatusText {
             let heard = view.lastLeaderHeardAt.map { ", last heard \(times.both($0))" } ?? ""
             return StyledText("last leader: \(leader)\(heard)", .faint)
         }
-        let rest = "agents keep their leases while enough controllers grant them; below is the state of then"
+        let rest = "agents keep their leases while enough controllers grant them; below is the last known state"
         return [title] + (last.map { [$0] } ?? []) + [StyledText(rest, .faint)]
     }
 

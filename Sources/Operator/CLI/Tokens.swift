@@ -11,7 +11,7 @@ struct TokenCommand: ParsableCommand {
         commandName: "token",
         abstract: "Adds, lists and removes the tokens with which programs use the API.",
         discussion: """
-            Give each program a token of its own: the journal has its name. Without a subcommand it lists them.
+            Give each program its own token: the journal records its name. Without a subcommand it lists them.
             """,
         subcommands: [TokenListCommand.self, TokenAddCommand.self, TokenRemoveCommand.self],
         defaultSubcommand: TokenListCommand.self
@@ -22,9 +22,9 @@ struct TokenCommand: ParsableCommand {
 private struct TokenListCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "Lists tokens with their roles and ends.",
+        abstract: "Lists tokens with their roles and expiry times.",
         discussion: """
-            One that has ended is listed until it is removed or added again.
+            An expired token is listed until it is removed or added again.
             """
     )
 
@@ -57,7 +57,7 @@ private struct TokenListCommand: RunnableCommand {
 private struct TokenAddCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add",
-        abstract: "Makes a token and prints it, once.",
+        abstract: "Creates a token and prints it, once.",
         discussion: """
             Only the token goes to standard output. The controllers keep its hash, so it cannot be shown again. To undo: holdfast \
             token remove.
@@ -67,7 +67,7 @@ private struct TokenAddCommand: RunnableCommand {
     @Argument(help: "Its name, for the journal.") var name: TokenName
     @Option(name: RoleName.option, help: ArgumentHelp("What it allows.", valueName: "role"))
     var role: RoleName
-    @Option(name: .customLong("for"), help: "How long it is good, for example 90d.") var duration: DurationArgument
+    @Option(name: .customLong("for"), help: "How long it is valid, for example 90d.") var duration: DurationArgument
     @Option(help: "The reason, for the journal.") var reason = "no reason given"
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var output: OutputOptions
@@ -95,7 +95,7 @@ private struct TokenAddCommand: RunnableCommand {
 private struct TokenRemoveCommand: MutatingCommand {
     static let configuration = CommandConfiguration(
         commandName: "remove",
-        abstract: "Makes a token worthless at once.",
+        abstract: "Revokes a token immediately.",
         discussion: """
             Tokens that were added with it stay: holdfast token list shows who has added each.
             """

@@ -35,7 +35,8 @@ private enum ExplanationText {
         let title =
             StyledText("\(region)", .strong) + StyledText(" for \(judgement.application): ", .faint) + state.judgement
         let role =
-            judgement.isActive ? "active now" : state.role == .active ? "at home, not active now" : state.role.rawValue
+            judgement.isActive
+            ? "active now" : state.role == .active ? "home region, not active now" : state.role.rawValue
         let counts =
             StyledText("  \(role) · agents ", .faint) + state.agentCount + StyledText(" · guardians ", .faint)
             + state.guardians(isActive: judgement.isActive)

@@ -10,10 +10,10 @@ package struct ConsoleCommand<Root: ParsableCommand>: RunnableCommand {
     package static var configuration: CommandConfiguration {
         CommandConfiguration(
             commandName: "console",
-            abstract: "Shows the cluster in your browser, where you can also answer questions and give orders.",
+            abstract: "Shows the cluster in your browser, where you can also answer questions and run commands.",
             discussion: """
                 It serves the pages on this machine alone, at 127.0.0.1, and asks the controllers with your certificate as every \
-                command does. The address that it prints lets one browser in; Enter prints another. Ctrl-C ends it.
+                command does. The URL that it prints is a single-use sign-in link; Enter prints another. Ctrl-C ends it.
                 """
         )
     }
@@ -55,7 +55,7 @@ package struct ConsoleCommand<Root: ParsableCommand>: RunnableCommand {
     }
 
     private static func lines(_ address: String, _ port: Int, _ environment: CommandEnvironment) -> [StyledText] {
-        let hint = "It lets one browser in. Enter prints another address, Ctrl-C ends the console."
+        let hint = "It is a single-use sign-in link. Enter prints another, Ctrl-C ends the console."
         let lines = [StyledText(address, .accent), StyledText(hint, .faint)]
         // The client's address and port, then the server's.
         let ends = environment.variables["SSH_CONNECTION"]?.split(separator: " ") ?? []

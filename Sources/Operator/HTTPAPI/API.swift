@@ -69,7 +69,7 @@ package final class API: Sendable {
         let parts = request.headers["authorization", default: ""].split(separator: " ")
         guard parts.count == 2, parts[0].lowercased() == "bearer", let token = Token(parts[1]) else {
             let remedy = "to get one: holdfast token add NAME --may look --for 90d"
-            let lack = parts.isEmpty ? "no token was sent" : "what was sent is no token"
+            let lack = parts.isEmpty ? "no token was sent" : "what was sent is not a token"
             throw Problem(.signIn, "\(lack): send the header Authorization: Bearer holdfast_…; \(remedy)")
         }
         return token
@@ -98,7 +98,7 @@ package final class API: Sendable {
             throw Problem(.usage, "unknown field \"\(name)\"; \(name.remedy(among: known))")
         }
         guard Set(query).count == query.count else {
-            throw Problem(.usage, "a field stands twice in the URL: leave one out")
+            throw Problem(.usage, "a field appears twice in the URL: leave one out")
         }
         let inPath = route.fields(in: Array(request.path.dropFirst())) ?? [:]
         var texts = inPath.merging(request.query.map { ($0.name, $0.value) }) { first, _ in first }

@@ -25,23 +25,23 @@ struct Problem: Error, Sendable {
         var about: (status: Int, title: String, advice: String) {
             switch self {
             case .usage: (400, "The request is wrong", "Correct it; /v1/openapi.json describes every route.")
-            case .signIn: (401, "No good token", "Send Authorization: Bearer TOKEN. holdfast token add makes one.")
+            case .signIn: (401, "No valid token", "Send Authorization: Bearer TOKEN. holdfast token add makes one.")
             case .role:
                 (
                     403, "The role does not allow it",
                     "The token and the server's certificate must both have the role that the detail names."
                 )
             case .unknownName: (404, "There is no such thing", "The detail has the name that was probably meant.")
-            case .method: (405, "Another method is needed", "GET asks and changes nothing; POST orders.")
+            case .method: (405, "Another method is needed", "GET reads and changes nothing; POST sends a command.")
             case .refused:
                 (409, "Refused by a safety rule", "It was not carried out. The view of a move has its denials.")
-            case .notApplicable: (409, "It does not fit how things stand", "Nothing was done.")
+            case .notApplicable: (409, "Not applicable in the current state", "Nothing was done.")
             case .changed:
                 (409, "It would cost more by now", "Nothing was done. Show the briefing again, and ask again.")
             case .keyReused:
                 (
-                    409, "The key belongs to another order",
-                    "This request has done nothing. Give each order a key of its own."
+                    409, "The key belongs to another request",
+                    "This request has done nothing. Give each request its own key."
                 )
             case .bodyTooLarge: (413, "The body is too large", "Nothing was done. The detail has the limit.")
             case .headTooLarge: (431, "The headers are too large", "Nothing was done. The detail has the limit.")
@@ -52,10 +52,10 @@ struct Problem: Error, Sendable {
             case .noQuorum:
                 (
                     503, "No controller can answer now",
-                    "Send it again. An order may have been taken just before: use the same key."
+                    "Send it again. A command may have been accepted just before: use the same key."
                 )
             case .notKnown:
-                (504, "It is not known whether it was done", "Send it again with the same key, or look at the journal.")
+                (504, "It is not known whether it was done", "Send it again with the same key, or check the journal.")
             }
         }
     }

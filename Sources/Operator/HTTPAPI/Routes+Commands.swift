@@ -140,7 +140,7 @@ extension Route {
         post(
             "/applications/{application}/declare",
             "declare",
-            "Says where it is active, after a restore.",
+            "Declares where it is active, after a restore.",
             like: "declare {application}"
         ) {
             input throws(CommandFailure) in
@@ -164,7 +164,7 @@ extension Route {
         let isApproved = try input.take(.boolean("isApproved", "Whether it is a yes."))
         let command = OperatorCommand.answer(question, isApproved: isApproved, reason: try input.anyReason())
         let meaning =
-            "The loss of the briefing that the person has read. If a yes would cost clearly more by now, nothing is done."
+            "The loss shown in the briefing that the operator has read. If a yes would cost clearly more by now, nothing is done."
         let seen = try input.maybe(.duration("seenLoss", meaning, example: "41s", mayBeZero: true))
         return Work(command: command) { caller throws(CommandFailure) in
             if let seen, isApproved { try await caller.require(seen, isLossOf: question) }
@@ -199,7 +199,7 @@ extension Route {
         post(
             "/incidents/{incident}/hand-over",
             "handOverIncident",
-            "Has another person lead.",
+            "Hands it over to another incident commander.",
             like: "incidents hand-over {incident} PERSON"
         ) {
             input throws(CommandFailure) in
@@ -208,7 +208,7 @@ extension Route {
                 to: try input.take(.name("to", "The name in the person's certificate.", example: "jane"))
             )
         },
-        post("/actions", "addAction", "Notes what a person has promised.", like: "actions add TEXT") {
+        post("/actions", "addAction", "Records an action item.", like: "actions add TEXT") {
             input throws(CommandFailure) in
             .promise(
                 text: try input.take(.text("text", "What is to be done.", example: "Add a second resolver")),
@@ -218,7 +218,7 @@ extension Route {
                 application: try input.maybe(.application)
             )
         },
-        post("/actions/{action}/done", "finishAction", "Says that it is done.", like: "actions done {action}") {
+        post("/actions/{action}/done", "finishAction", "Marks it as done.", like: "actions done {action}") {
             input throws(CommandFailure) in
             .finishAction(
                 try input.take(.name("action", "The action's id.", example: "A-1")),
@@ -228,7 +228,7 @@ extension Route {
         post(
             "/applications/{application}/plan/review",
             "reviewPlan",
-            "Says that the applied plan was reviewed.",
+            "Records that the applied plan was reviewed.",
             like: "plan review {application}"
         ) {
             input throws(CommandFailure) in .reviewPlan(try input.take(.application), reason: try input.take(.reason))
@@ -278,12 +278,12 @@ extension Route {
         post(
             "/agents/{agent}/drain",
             "drainAgent",
-            "Takes it out of use; its fences close.",
+            "Takes it out of service; its fences close.",
             like: "agents drain {agent}"
         ) {
             input throws(CommandFailure) in .drain(agent: try input.take(.agent), reason: try input.take(.reason))
         },
-        post("/agents/{agent}/undrain", "undrainAgent", "Takes it back into use.", like: "agents undrain {agent}") {
+        post("/agents/{agent}/undrain", "undrainAgent", "Returns it to service.", like: "agents undrain {agent}") {
             input throws(CommandFailure) in
             .undrain(
                 agent: try input.take(.agent),
@@ -304,14 +304,24 @@ extension Route {
                 application: try input.maybe(.application)
             )
         },
-        post("/controllers/add", "addControllers", "Gives running controllers a vote.", like: "controllers add ID") {
+        post(
+            "/controllers/add",
+            "addControllers",
+            "Adds running controllers to the voting members.",
+            like: "controllers add ID"
+        ) {
             input throws(CommandFailure) in
             .changeControllers(
                 .add(try input.take(Field.controller.list("controllers", "Their ids.", least: 1))),
                 reason: try input.take(.reason)
             )
         },
-        post("/controllers/remove", "removeControllers", "Takes their votes.", like: "controllers remove ID") {
+        post(
+            "/controllers/remove",
+            "removeControllers",
+            "Removes them from the voting members.",
+            like: "controllers remove ID"
+        ) {
             input throws(CommandFailure) in
             .changeControllers(
                 .remove(try input.take(Field.controller.list("controllers", "Their ids.", least: 1))),
@@ -321,7 +331,7 @@ extension Route {
         post(
             "/controllers/{controller}/replace",
             "replaceController",
-            "Gives its vote to another.",
+            "Replaces it with another voting member.",
             like: "controllers replace {controller} ID"
         ) {
             input throws(CommandFailure) in
@@ -333,13 +343,13 @@ extension Route {
         post(
             "/controllers/cancel",
             "cancelChange",
-            "Gives up the change of controllers that is under way.",
+            "Cancels the membership change that is in progress.",
             like: "controllers cancel"
         ) {
             input throws(CommandFailure) in .changeControllers(.cancel, reason: try input.take(.reason))
         },
         addToken,
-        post("/tokens/{token}/remove", "removeToken", "Makes it worthless at once.", like: "token remove {token}") {
+        post("/tokens/{token}/remove", "removeToken", "Revokes it immediately.", like: "token remove {token}") {
             input throws(CommandFailure) in
             .removeToken(try input.take(.name("token", "Its name.", example: "ci")), reason: try input.anyReason())
         },
@@ -349,7 +359,7 @@ extension Route {
         method: "POST",
         path: "/tokens",
         name: "addToken",
-        summary: "Makes a token that ends no later than yours. It is shown once, so a repetition is refused.",
+        summary: "Creates a token that expires no later than yours. It is shown once, so a repetition is refused.",
         commandLine: "token add NAME",
         output: .view(Token.Report.self)
     ) { input throws(CommandFailure) in
@@ -358,7 +368,7 @@ extension Route {
             try input.take(.name("name", "For the journal.", example: "ci", longest: 63)),
             digest: token.digest,
             may: try input.take(Field<RoleName>.choice("may", "What it allows.")).role,
-            lasts: try input.take(.duration("for", "How long it is good.", example: "1h")),
+            lasts: try input.take(.duration("for", "How long it is valid.", example: "1h")),
             reason: try input.anyReason()
         )
         return Work(command: command) { caller throws(CommandFailure) in
@@ -381,7 +391,7 @@ extension Route.Caller {
         guard status.questions.contains(where: { $0.id == question }) else { return }
         let choices = status.choices(selectedBy: ["approve", question.rawValue]).map(\.choice)
         guard let objection = ConfirmedCost(loss: seen).objection(to: ConfirmedCost(choices)) else { return }
-        var failure = CommandFailure(.refused, "\(objection): nothing was done; look again")
+        var failure = CommandFailure(.refused, "\(objection): nothing was done; check again")
         failure.detail = .changed
         throw failure
     }

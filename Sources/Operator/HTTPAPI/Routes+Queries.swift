@@ -29,7 +29,7 @@ extension Route {
 
     private static let now: [Route] = [
         get("/status", "getStatus", "The whole cluster.", like: "status") { _ in .status },
-        part("/questions", "listQuestions", "The questions that wait for a person.", like: nil) { _ in
+        part("/questions", "listQuestions", "The questions that wait for an operator.", like: nil) { _ in
             Part(.status) { $0.questions }
         },
         part(
@@ -123,7 +123,7 @@ extension Route {
             "The leader, the members, and the end of the journal.",
             like: "controllers"
         ) { _ in .controllers },
-        get("/tokens", "listTokens", "Tokens with their roles and ends.", like: "token list") { _ in .tokens },
+        get("/tokens", "listTokens", "Tokens with their roles and expiry times.", like: "token list") { _ in .tokens },
     ]
 
     private static let records: [Route] = [
@@ -174,7 +174,7 @@ extension Route {
             input throws(CommandFailure) in .incident(try input.take(.incident))
         },
         report,
-        get("/actions", "listActions", "What was promised, and the reviews of the plans.", like: "actions list") {
+        get("/actions", "listActions", "Action items, and the reviews of the plans.", like: "actions list") {
             input throws(CommandFailure) in
             .followUps(includeDone: try input.maybe(.boolean("all", "Those that are done too.")) ?? false)
         },

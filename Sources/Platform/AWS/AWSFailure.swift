@@ -30,7 +30,7 @@ package struct AWSFailure: Error, Hashable, Sendable {
         let words = words.map { ": \($0.prefix(200))" } ?? ""
         switch code {
         case "ExpiredToken", "ExpiredTokenException", "TokenRefreshRequired":
-            self.init("the credentials have run out (\(code)): renew them", isOurs: true)
+            self.init("the credentials have expired (\(code)): renew them", isOurs: true)
         case "AccessDenied", "AccessDeniedException", "AllAccessDisabled", "NotAuthorized":
             self.init("the credentials do not allow this (\(code)): \(rights) are needed\(words)", isOurs: true)
         case _ where status == 401 || status == 403 || Self.refusedSignatures.contains(code):

@@ -133,7 +133,7 @@ package final class HostResolver: Sendable {
             return (remembered(names[host], at: .now), names[host]?.complaint)
         }
         guard addresses.isEmpty else { return answer.succeed(addresses) }
-        let message = "no name server has told the address of \(host) in time" + (complaint.map { ": \($0)" } ?? "")
+        let message = "no name server has returned the address of \(host) in time" + (complaint.map { ": \($0)" } ?? "")
         answer.fail(Failure(message: message, isOurs: true))
     }
 

@@ -89,6 +89,6 @@ extension DNSClient {
                 return String(decoding: strings.joined(), as: UTF8.self)
             }
         }
-        throw PortError(.unavailable, "no resolver tells the TXT record \(name)")
+        throw PortError(.unavailable, "no resolver returns the TXT record \(name)")
     }
 }

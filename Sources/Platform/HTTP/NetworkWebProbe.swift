@@ -98,7 +98,7 @@ struct ProbeRecord {
         }
         if let least = request.certificateDaysLeft, let left = figures["certificate_days_left"], left < Double(least) {
             // The certificate is valid until then, so leaving this server would gain nothing.
-            return observation(.passed, "").warning("the certificate ends in \(Int(left)) days: renew it")
+            return observation(.passed, "").warning("the certificate expires in \(Int(left)) days: renew it")
         }
         return observation(.passed, "status \(status)")
     }

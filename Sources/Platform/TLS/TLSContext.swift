@@ -185,7 +185,7 @@ package enum TLSWarning: Hashable, Sendable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .certificateEnds(let file, let subject, let time):
-            "the certificate of \(subject) in \(file) ends on \(time): issue a new one"
+            "the certificate of \(subject) in \(file) expires on \(time): issue a new one"
                 + (subject.hasPrefix("spiffe://") ? ", by holdfast pki issue with --renew" : "")
         case .revocationListOverdue(let file, let issuer, let time):
             "the revocation list of \(issuer) in \(file) was due for renewal on \(time): make a new one"

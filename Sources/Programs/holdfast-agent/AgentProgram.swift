@@ -31,7 +31,7 @@ struct GuardCommand: AsyncParsableCommand {
     @Option(help: "The configuration file.")
     var config = AgentConfiguration.usualPath
 
-    @Flag(help: "Only try what the configuration file names, and say what is wrong. Nothing is started or changed.")
+    @Flag(help: "Only test what the configuration file names, and report what is wrong. Nothing is started or changed.")
     var check = false
 
     @Flag(help: "Close the fences that a dead agent left open, each when its lease ends; for ExecStopPost.")

@@ -28,7 +28,7 @@ struct PromoteCommand: AsyncParsableCommand {
 
     @OptionGroup var options: DatabaseOptions
 
-    @Option(help: "First wait until it has its source's log up to this position, such as 16/B374D848.")
+    @Option(help: "First wait until it has its source's WAL up to this position, such as 16/B374D848.")
     var atLeast: String?
 
     func run() async throws {
@@ -37,7 +37,7 @@ struct PromoteCommand: AsyncParsableCommand {
             let place = atLeast ?? environment["HOLDFAST_AT_LEAST"]
             let end = place.flatMap { LogPosition($0) }
             if let place, end == nil {
-                throw PortError(.rejected, "\(place) is not a log position, such as 16/B374D848")
+                throw PortError(.rejected, "\(place) is not a WAL position, such as 16/B374D848")
             }
             return .promote(after: end)
         }
@@ -83,7 +83,7 @@ struct RejoinCommand: AsyncParsableCommand {
         commandName: DatabaseAction.rejoin.rawValue,
         abstract: "Makes an old primary a standby of the server that has replaced it.",
         discussion: """
-            Transactions that exist only here are never replaced without a person's word: it then changes nothing, ends \
+            Transactions that exist only here are never replaced without an operator's confirmation: it then changes nothing, ends \
             with exit code 3, and its last line is the command that goes on and keeps them.
             """
     )

@@ -32,7 +32,7 @@ struct RestartCommand: AsyncParsableCommand {
 struct RollbackCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: ServiceAction.rollback.verb,
-        abstract: "Leads the alias of a Lambda function to the version before the present one."
+        abstract: "Points the alias of a Lambda function at the previous version."
     )
 
     @OptionGroup var service: ServiceWorkOptions
@@ -91,7 +91,7 @@ struct MoveAliasCommand: AsyncParsableCommand {
 struct RestoreContentCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: ServiceAction.restore.verb,
-        abstract: "Brings back the objects of an S3 bucket that were deleted or overwritten.",
+        abstract: "Restores the objects of an S3 bucket that were deleted or overwritten.",
         discussion: """
             No content is lost: what was overwritten comes back as the newest version, and objects that are new since then \
             are left alone. Stop what writes there first, and run it again if it was interrupted.
@@ -118,7 +118,7 @@ struct RestoreContentCommand: AsyncParsableCommand {
 struct WriteManifestCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: ServiceAction.manifest.verb,
-        abstract: "Writes down which objects an S3 bucket has now.",
+        abstract: "Records which objects an S3 bucket has now.",
         discussion: """
             Do this after each release. The check s3.manifest compares the bucket with it, and `restore --since manifest` \
             brings back exactly these objects.

@@ -23,14 +23,14 @@ import TLS
 struct ControllerProgram: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "holdfast-controller",
-        abstract: "Watches the regions, agrees on failures, runs the recovery.",
+        abstract: "Monitors the regions, agrees on failures, runs the recovery.",
         version: ProgramVersion.text
     )
 
     @Option(help: "The configuration file.")
     var config = ControllerFile.usualPath
 
-    @Flag(help: "Only try what the configuration file names, and say what is wrong. Nothing is started or changed.")
+    @Flag(help: "Only test what the configuration file names, and report what is wrong. Nothing is started or changed.")
     var check = false
 
     static func main() async { await runToTheEnd() }

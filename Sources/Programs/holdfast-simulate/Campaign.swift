@@ -131,7 +131,7 @@ struct Totals {
             \(finished) seeds, \(failures) failed; \(String(format: "%.1f", hours)) simulated hours
             \(situations.total) situations: \(situations.regionLosses) region losses, \(situations.partitions) partitions, \
             \(situations.crashes) crashes, \(situations.pauses) pauses
-            \(failovers) failovers, \(orderedMoves) moves on order, \(holds) holds
+            \(failovers) failovers, \(orderedMoves) manual moves, \(holds) holds
             a minute: \(String(format: "%.1f", hours / minutes)) simulated hours, \(rate(situations.total)) situations, \
             \(rate(failovers + orderedMoves)) failovers and moves
             """

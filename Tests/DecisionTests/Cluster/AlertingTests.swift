@@ -214,7 +214,7 @@ import TestSupport
         let news = cluster.told.last { $0.channel == "john" }?.notification.title
         #expect(news?.hasPrefix("john leads the work on: ") == true)
         let other = cluster.ask(.handOver(id, to: "eve"))
-        #expect(other?.message.hasSuffix("; tell eve yourself: the plan has no such contact") == true)
+        #expect(other?.message.hasSuffix("; notify eve yourself: the plan has no such contact") == true)
     }
 
     @Test func anIncidentHasOnePersonWhoLeads() throws {

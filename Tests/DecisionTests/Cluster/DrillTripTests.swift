@@ -148,7 +148,7 @@ import Testing
         cluster.stepResults["smoke"] = .refused(reason: "500")
         _ = try #require(cluster.run(atMost: .seconds(330)) { cluster.pages.contains { $0.severity == .page } })
         let page = try #require(cluster.pages.first { $0.severity == .page })
-        #expect(page.title == "Drill: app-1: smoke needs a person" && !page.drill)
+        #expect(page.title == "Drill: app-1: smoke needs an operator" && !page.drill)
         cluster.run(for: .seconds(120))
         #expect(cluster.epoch == 2)
         #expect(cluster.ask(.abort("app-1", reason: "enough"))?.outcome == .done)
@@ -198,7 +198,7 @@ import Testing
         cluster.run(for: .seconds(1))
         #expect(cluster.state?.trip == nil)
         #expect(cluster.pages.last?.title == "Drill: app: drill yearly was cut short")
-        #expect(cluster.pages.last?.details == ["b is its home from now on"])
+        #expect(cluster.pages.last?.details == ["b is its home region from now on"])
     }
 
     @Test func theHomeRegionIsWaitedForAndPeopleAreTold() throws {

@@ -135,7 +135,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.deeds.contains { $0.hasPrefix("run hook") } })
         cluster.kill(agent: "b1")
         cluster.revive(agent: "b1")
-        let page = { cluster.pages.first { $0.title.contains("deploy needs a person") } }
+        let page = { cluster.pages.first { $0.title.contains("deploy needs an operator") } }
         _ = try #require(cluster.run(atMost: .seconds(40)) { page() != nil }, "\(cluster.pages.map(\.title))")
         #expect(page()?.details.joined().contains("interrupted on b1") == true)
         #expect(cluster.deeds.count { $0.hasPrefix("run hook") } == 1, "never again by itself")
@@ -151,7 +151,7 @@ import Testing
         cluster.run(for: .seconds(20))
         cluster.revive(agent: "b1")
         cluster.run(for: .seconds(20))
-        #expect(!cluster.pages.contains { $0.title.contains("needs a person") })
+        #expect(!cluster.pages.contains { $0.title.contains("needs an operator") })
         agent.openHook = nil
         let execution = { cluster.controller.cluster.executions["app-1"] }
         // Whether a database of the missing one takes writes is waited for.
@@ -184,7 +184,7 @@ import Testing
         agent.loseDisk()
         cluster.revive(agent: "b1")
         if byAnotherController { cluster.restartController() }
-        let page = { cluster.pages.first { $0.title.contains("deploy needs a person") } }
+        let page = { cluster.pages.first { $0.title.contains("deploy needs an operator") } }
         _ = try #require(cluster.run(atMost: .seconds(60)) { page() != nil }, "\(cluster.pages.map(\.title))")
         #expect(page()?.details.joined().contains("b1 has lost its record") == true)
         #expect(cluster.deeds.count { $0.hasPrefix("run hook") } == 1, "never again by itself")

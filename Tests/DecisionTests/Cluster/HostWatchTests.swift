@@ -52,13 +52,13 @@ import Testing
         }
         show()
         cluster.run(for: .seconds(120))
-        let note = try #require(cluster.pages.first { $0.title == "2 certificates end, the first at \(end)" })
+        let note = try #require(cluster.pages.first { $0.title == "2 certificates expire, the first at \(end)" })
         #expect(note.severity == .note && note.details.count == 2)
         #expect(note.details.last?.contains("holdfast pki issue operator ada --renew") == true, "\(note.details)")
         cluster.restartController()
         show()
         cluster.run(for: .seconds(120))
-        #expect(Self.titles(cluster, .note, "certificates end").count == 1, "once")
+        #expect(Self.titles(cluster, .note, "certificates expire").count == 1, "once")
     }
 
     @Test func certificateThatEndsWithinAWeekIsPagedUntilItIsRenewed() throws {

@@ -193,7 +193,7 @@ import Testing
 
     @Test func aPlanThatAsksAPersonFirstIsReady() throws {
         let view = try Self.readiness(Cluster.healthy(.example(mode: .approval)))
-        #expect(view.isReady && view.notes == ["region-failure asks a person first, by its mode: approval"])
+        #expect(view.isReady && view.notes == ["region-failure asks an operator first (mode: approval)"])
     }
 
     @Test func ofTwoApplicationsOnlyTheOneThatIsNotReadyIsNamed() throws {

@@ -37,7 +37,7 @@ import Testing
         site.startsAt["a"] = nil
         site.run(for: .seconds(110))
         #expect(site.cluster.epoch == 1 && site.pages.contains { $0.hasSuffix("a is failed") }, "\(site.pages)")
-        #expect(site.cluster.briefing?.waitsFor?.hasSuffix("starts by itself when this has lasted 2m") == true)
+        #expect(site.cluster.briefing?.waitsFor?.hasSuffix("starts automatically when this has lasted 2m") == true)
         try site.run(atMost: .seconds(20)) { site.cluster.activeRegion == "b" }
     }
 
@@ -127,7 +127,7 @@ import Testing
         site.run(for: .seconds(100))
         #expect(site.pages.isEmpty)
         site.run(for: .seconds(100))
-        #expect(site.pages.first?.hasSuffix("smoke needs a person") == true, "\(site.pages)")
+        #expect(site.pages.first?.hasSuffix("smoke needs an operator") == true, "\(site.pages)")
         #expect(site.cluster.verdict("b") == .failed)
     }
 
@@ -137,7 +137,7 @@ import Testing
         for id in ["b1", "b2"] as [AgentID] { site.cluster.agents[id]?.openHook = .running }
         try site.move(.switchover)
         site.run(for: .seconds(150))
-        #expect(site.pages.contains { $0.hasSuffix("deploy needs a person") }, "\(site.pages)")
+        #expect(site.pages.contains { $0.hasSuffix("deploy needs an operator") }, "\(site.pages)")
     }
 
     @Test func aTargetThatIsLostWhileItStartsIsFailedOverAtOnce() throws {

@@ -71,7 +71,7 @@ import Testing
         }
         cluster.kill("a")
         cluster.run(for: .seconds(60))
-        let page = try #require(cluster.pages.first { $0.title.contains("needs a person") })
+        let page = try #require(cluster.pages.first { $0.title.contains("needs an operator") })
         #expect(page.details.first?.contains("exit code 2 on b1: no file") == true, "\(page)")
     }
 }

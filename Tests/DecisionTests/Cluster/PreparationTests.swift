@@ -100,7 +100,7 @@ import Testing
         try Self.order(cluster)
         cluster.run(for: .seconds(30))
         #expect(cluster.writableRegions == ["a"] && cluster.epoch == 1 && !Self.hasProposed(cluster))
-        let page = try #require(cluster.pages.first { $0.title == "app-1: deploy needs a person" })
+        let page = try #require(cluster.pages.first { $0.title == "app-1: deploy needs an operator" })
         #expect(page.details.contains("app is still active in a: nothing was fenced"))
         let waits = cluster.controller.cluster.executions["app-1"]?.view(at: cluster.moment).waitingFor.first
         #expect(waits?.contains("a stays active") == true, "\(waits ?? "")")
@@ -159,7 +159,9 @@ import Testing
         #expect(took < .seconds(7), "as fast as any other")
         #expect(Self.ending(cluster, "app-1") == .aborted)
         #expect(Self.execution(cluster, "app-2")?.header.kind == .automatic)
-        #expect(!cluster.pages.contains { $0.title.contains("held") || $0.details.joined().contains("order the move") })
+        #expect(
+            !cluster.pages.contains { $0.title.contains("held") || $0.details.joined().contains("request the move") }
+        )
     }
 
     /// They see what no check sees, and must not have to end a preparation first.
@@ -172,7 +174,7 @@ import Testing
         #expect(answer?.outcome == .done, "\(answer?.message ?? "")")
         _ = try #require(cluster.run(atMost: .seconds(10)) { cluster.epoch == 2 })
         #expect(Self.ending(cluster, "app-1") == .aborted)
-        #expect(!cluster.pages.contains { $0.details.joined().contains("order the move") })
+        #expect(!cluster.pages.contains { $0.details.joined().contains("request the move") })
     }
 
     @Test func aSecondPlannedMoveIsRefusedMeanwhile() throws {
@@ -210,7 +212,9 @@ import Testing
         let cluster = Self.cluster()
         for id in ["b1", "b2"] as [AgentID] { cluster.agents[id]?.hookEnding = .failed(exitCode: 1, summary: "no") }
         _ = cluster.ask(.move(MoveRequest(kind: .failover, application: "app", target: "b", reason: "fire")))
-        _ = try #require(cluster.run(atMost: .seconds(20)) { cluster.pages.contains { $0.title.contains("a person") } })
+        _ = try #require(
+            cluster.run(atMost: .seconds(20)) { cluster.pages.contains { $0.title.contains("an operator") } }
+        )
         _ = cluster.ask(.abort("app-1", reason: "enough"))
         cluster.run(for: .seconds(5))
         let answer = cluster.ask(.move(MoveRequest(kind: .switchover, application: "app", target: "a", reason: "back")))

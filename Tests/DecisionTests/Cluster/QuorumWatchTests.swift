@@ -31,9 +31,9 @@ struct QuorumWatchTests {
 
     @Test func theStoresOwnReasonIsTold() {
         var bench = bench()
-        bench.refuse(because: "no room on the disk of /srv")
+        bench.refuse(because: "no space on the disk of /srv")
         bench.run(for: .seconds(60))
-        let reason = "the coordination store does not answer: no room on the disk of /srv"
+        let reason = "the coordination store does not answer: no space on the disk of /srv"
         #expect(bench.cries.first?.details.first?.contains(reason) == true, "\(bench.cries)")
     }
 
@@ -63,7 +63,7 @@ struct QuorumWatchTests {
         bench.answer(for: .seconds(1), leader: "c1")
         let told = incidents(bench)
         #expect(told.count { $0.contains("no decisions possible") } == 1, "\(told)")
-        #expect(told.contains { $0.contains("people were paged without the store") })
+        #expect(told.contains { $0.contains("on-call was paged without the store") })
         #expect(bench.cries.map(\.severity) == [.page, .resolved])
     }
 

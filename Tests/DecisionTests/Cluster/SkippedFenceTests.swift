@@ -31,7 +31,7 @@ import Testing
         _ = try #require(cluster.run(atMost: .seconds(30)) { cluster.deeds.contains { $0.contains("postgres.fence") } })
         cluster.kill(agent: "a1")
         _ = try #require(
-            cluster.run(atMost: .seconds(120)) { cluster.pages.contains { $0.title.contains("a person") } },
+            cluster.run(atMost: .seconds(120)) { cluster.pages.contains { $0.title.contains("an operator") } },
             "\(cluster.pages.map(\.title)) \(cluster.deeds.suffix(9))"
         )
         return cluster

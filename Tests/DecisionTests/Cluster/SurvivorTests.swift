@@ -130,7 +130,7 @@ struct SurvivorTests {
         cluster.peers["c2"]?.change = { $0.defects = [] }
         cluster.peers["c3"]?.change = { $0.defects = [] }
         cluster.probe { $0.fullDirectory = "/var/lib/holdfast/controller" }
-        #expect(try cluster.obstacles().first?.hasPrefix("controller c1: its disk: no room is left") == true)
+        #expect(try cluster.obstacles().first?.hasPrefix("controller c1: its disk: no space is left") == true)
         cluster.probe()
         #expect(
             cluster.pages.map(\.title) == [

@@ -92,7 +92,7 @@ struct FailureScenarioTests {
         bench.run(to: 120)
         #expect(bench.judge.standing == .unknown)
         let evidence = bench.judge.assessment?.evidence(at: .at(120))
-        #expect(evidence?.first == "no agent of this region has been heard in the last 24 hours")
+        #expect(evidence?.first == "no agent of this region has reported in the last 24 hours")
     }
 
     @Test func f6_afterARestartNothingHeardIsNotHealth() {

@@ -40,7 +40,7 @@ struct BackupInventoryTests {
         let torn = BackupInventory.Log(reaches: Self.time(90), oldest: nil, gap: "000000010000000000000005")
         #expect(
             complaints(sight([old], torn), limits)
-                == ["a restore would lose 1h30m, the limit is 15m; the archived log lacks 000000010000000000000005"]
+                == ["a restore would lose 1h30m, the limit is 15m; the WAL archive lacks 000000010000000000000005"]
         )
         #expect(complaints(sight([old], .init()), limits).first?.hasSuffix("follows the newest backup") == true)
     }
@@ -77,7 +77,7 @@ struct BackupInventoryTests {
         let log = BackupInventory.Log(reaches: Self.time(1), oldest: young, gap: "00000001000000000000000A")
         #expect(
             complaints(sight([old, young], log), limits)
-                == ["restores reach back only 6d23h, not 7d: the archived log lacks 00000001000000000000000A"]
+                == ["restores reach back only 6d23h, not 7d: the WAL archive lacks 00000001000000000000000A"]
         )
         #expect(complaints(sight([old], .init()), limits) == ["no restore to an earlier time is possible"])
     }

@@ -130,7 +130,7 @@ struct LinkServerTests {
         ]
         for link in wrong {
             let answer = try await Self.open(link, at: desk, "-d", "name=x")
-            #expect(answer.contains("404 Not Found") && answer.contains("This link leads nowhere"), "\(link)")
+            #expect(answer.contains("404 Not Found") && answer.contains("This link is not valid"), "\(link)")
         }
         #expect(desk.names.withLockedValue { $0 }.isEmpty)
     }

@@ -83,7 +83,7 @@ struct PagerDutyAcknowledgementTests {
         let error = await #expect(throws: PortError.self) { try await Self.ask(receiver.port, token: "s3cret") }
         try await receiver.stop()
         let message = error?.message ?? ""
-        #expect(error?.code == .rejected && message.contains("401 to the question who has acknowledged"), "\(message)")
+        #expect(error?.code == .rejected && message.contains("401 to the query for acknowledgements"), "\(message)")
         #expect(!message.contains("s3cret"))
     }
 

@@ -216,5 +216,5 @@ struct RandomRun {
 }
 
 extension String {
-    fileprivate var namesAPerson: Bool { hasPrefix("a person:") || contains("holdfast approve") }
+    fileprivate var namesAPerson: Bool { hasPrefix("an operator:") || contains("holdfast approve") }
 }

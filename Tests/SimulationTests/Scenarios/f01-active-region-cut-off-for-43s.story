@@ -4,15 +4,15 @@
   14.32  a1           fences app1 in a
   16.62  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 7s282ms
-                       - agent a2 not heard for 7s478ms
+                       - agent a1 silent for 7s282ms
+                       - agent a2 silent for 7s478ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   16.62  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   16.62  controller2  votes for proposal 1 of app1
   16.62  controller3  votes for proposal 1 of app1
   16.63  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   16.63  controller2  epoch 2: app1 is active in b, by the votes of controller2, controller3
@@ -43,7 +43,7 @@
                        - holdfast status
   53.11  controller2  a is unreachable for app1
                        - 1 of 2 agents report
-                       - agent a2 not heard for 43s978ms
+                       - agent a2 silent for 43s978ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   54.22  people       are told: resolved: losing one more controller fences b

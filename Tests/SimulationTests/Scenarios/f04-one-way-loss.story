@@ -6,13 +6,13 @@
                        - controller controller2 says isolated
                        - controller controller3 says healthy
                        - 0 of 2 agents report
-                       - agent a1 not heard for 9s182ms
-                       - agent a2 not heard for 9s378ms
+                       - agent a1 silent for 9s182ms
+                       - agent a2 silent for 9s378ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes up: 2 of 2 agents see it up
   19.51  people       are paged: Customers may be without app1: active region a is unknown
-                       - waits for: your decision: nothing happens by itself, since no scenario of the plan starts for this
-                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - waits for: your decision: nothing happens automatically, since no scenario of the plan starts for this
+                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: at most 17s of writes (measured 3s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 1m
                        - holdfast failover app1 --reason INC-1
                        - to see the evidence about a:

@@ -5,7 +5,7 @@
                        - c votes down: 2 of 2 agents see it down
   16.62  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict unreachable
   16.62  people       are paged: Customers cannot use app1: active region a is unreachable
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   17.13  a2           fences app1 in a

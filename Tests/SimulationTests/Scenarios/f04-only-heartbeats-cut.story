@@ -3,13 +3,13 @@
   14.33  a1           fences app1 in a
   14.41  controller1  a is isolated for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 5s74ms
-                       - agent a2 not heard for 5s274ms
+                       - agent a1 silent for 5s74ms
+                       - agent a2 silent for 5s274ms
                        - b votes up: 2 of 2 agents see it up
                        - c votes up: 2 of 2 agents see it up
   14.42  people       are paged: Customers cannot use app1: active region a is isolated
-                       - waits for: your decision: nothing happens by itself, since no scenario of the plan starts for this
-                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - waits for: your decision: nothing happens automatically, since no scenario of the plan starts for this
+                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: at most 10s of writes (measured 2s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 1m
                        - holdfast failover app1 --reason INC-1
                        - to go on in b:

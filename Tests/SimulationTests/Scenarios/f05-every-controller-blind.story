@@ -3,7 +3,7 @@
   10.00  WORLD        cut h3 from a b c for 40s
   14.13  a2           fences app1 in a
   14.33  a1           fences app1 in a
-  20.12  people       are paged: Customers may be without app1: no verdicts: the controllers hear too few agents
+  20.12  people       are paged: Customers may be without app1: no verdicts: the controllers get reports from too few agents
                        - holdfast agents
   50.00  WORLD        over: cut h1 from a b c for 40s
   50.00  WORLD        over: cut h2 from a b c for 40s
@@ -11,7 +11,7 @@
   50.26  a2           lets app1 be written in a
   50.30  customers    write app1 in a again, after 36s without
   50.32  a1           lets app1 be written in a
-  50.41  people       are told: resolved: no verdicts: the controllers hear too few agents
+  50.41  people       are told: resolved: no verdicts: the controllers get reports from too few agents
 
 held    expect app1 stays in a
 held    expect never "proposal"

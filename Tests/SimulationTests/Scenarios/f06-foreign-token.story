@@ -9,13 +9,13 @@
   40.00  a2           fences app1 in a
   45.42  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s77ms
-                       - agent a2 not heard for 6s273ms
+                       - agent a1 silent for 6s77ms
+                       - agent a2 silent for 6s273ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   45.42  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   45.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   46.51  controller1  votes for proposal 1 of app1
@@ -34,8 +34,8 @@
   46.83  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   46.83  controller1  app1-1: dns begins, try 1
   46.84  controller1  app1-1: dns refused: app1.example.com A carries a token that is not this application's: v=1;app=other;epoch=7;region=elsewhere
-  46.85  people       are paged: Customers cannot use app1: app1-1: dns needs a person
-                       - waits for: your decision: nothing happens by itself
+  46.85  people       are paged: Customers cannot use app1: app1-1: dns needs an operator
+                       - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 dns --reason INC-2
                        - or: skip: DNS points to a until it is repaired, or you change it yourself

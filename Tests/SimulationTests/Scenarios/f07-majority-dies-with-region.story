@@ -6,7 +6,7 @@
    5.00  controller1  is gone
    5.00  controller2  is gone
    6.46  controller3  leads, term 2
-  14.52  people       are paged: Customers may be without app1: no verdicts: the controllers hear too few agents
+  14.52  people       are paged: Customers may be without app1: no verdicts: the controllers get reports from too few agents
                        - holdfast agents
 
 held    expect lint error controller-placement

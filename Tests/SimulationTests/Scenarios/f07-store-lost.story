@@ -16,13 +16,13 @@
   50.51  people       are told: resolved: no decisions possible
   50.52  controller3  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 11s179ms
-                       - agent a2 not heard for 11s376ms
+                       - agent a1 silent for 11s179ms
+                       - agent a2 silent for 11s376ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   50.52  controller3  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   50.52  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   50.52  controller2  votes for proposal 1 of app1

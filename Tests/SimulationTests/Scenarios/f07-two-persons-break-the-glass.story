@@ -17,12 +17,12 @@
                        - holdfast status
   65.22  controller3  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 5s200ms
-                       - agent a2 not heard for 5s200ms
+                       - agent a1 silent for 5s200ms
+                       - agent a2 silent for 5s200ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   65.23  people       are paged: Customers may be without app1: active region a is failed
-                       - waits for: your decision: nothing happens by itself
+                       - waits for: your decision: nothing happens automatically
                        - either: a has the newest data: it takes writes from now on
                        - holdfast declare app1 --active a --reason INC-2
                        - or: b has the newest data: it takes writes from now on

@@ -15,17 +15,17 @@
   40.00  a2           fences app1 in a
   45.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 5s965ms
-                       - agent a2 not heard for 6s305ms
+                       - agent a1 silent for 5s965ms
+                       - agent a2 silent for 6s305ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   45.41  controller1  failover of app1 to b held: data-loss: the loss is unknown: check ready has not reported how far b is behind; just after a start, ask again in a moment (accept it with --override unknown-loss)
   45.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
                        - waits for: the hold to end, or your decision
-                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: it is unknown how many writes stay behind in a
                        - holdfast failover app1 --override unknown-loss --reason INC-1
-                       - to see whether the standby tells how far it is behind:
+                       - to see whether the standby reports its replication lag:
                        - holdfast objectives app1
   60.00  WORLD        order failover of app1 to b accepting 2m
   60.00  ada          is told: denied: data-loss: the loss is unknown: check ready has not reported how far b is behind; just after a start, ask again in a moment (accept it with --override unknown-loss)

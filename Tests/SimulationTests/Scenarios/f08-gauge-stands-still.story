@@ -7,14 +7,14 @@
   35.00  a2           fences app1 in a
   40.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s77ms
-                       - agent a2 not heard for 6s275ms
+                       - agent a1 silent for 6s77ms
+                       - agent a2 silent for 6s275ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.41  controller1  failover of app1 to b held: data-loss: would lose 44s of writes (measured 36s ago); the objective is 20s (to accept it: --accept-loss 2m)
   40.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
                        - waits for: the hold to end, or your decision
-                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: at most 44s of writes (measured 36s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 20s
                        - holdfast failover app1 --accept-loss 2m --reason INC-1
                        - to go on in b:

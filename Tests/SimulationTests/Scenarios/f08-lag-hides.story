@@ -8,14 +8,14 @@
   36.29  controller2  leads, term 2
   40.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s85ms
-                       - agent a2 not heard for 6s279ms
+                       - agent a1 silent for 6s85ms
+                       - agent a2 silent for 6s279ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.42  controller2  failover of app1 to b held: data-loss: would lose 43s of writes (measured 2s ago); the objective is 20s (to accept it: --accept-loss 2m)
   40.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
                        - waits for: the hold to end, or your decision
-                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: at most 43s of writes (measured 2s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 20s
                        - holdfast failover app1 --accept-loss 2m --reason INC-1
                        - to go on in b:

@@ -5,13 +5,13 @@
    5.00  a2           fences app1 in a
   10.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s76ms
-                       - agent a2 not heard for 6s274ms
+                       - agent a1 silent for 6s76ms
+                       - agent a2 silent for 6s274ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
@@ -43,12 +43,12 @@
   25.00  WORLD        over: power off a for 20s
   25.41  controller1  a is unreachable for app1
                        - 1 of 2 agents report
-                       - agent a2 not heard for 21s274ms
+                       - agent a2 silent for 21s274ms
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
   25.42  controller1  a is unknown for app1
                        - 1 of 2 agents report
-                       - agent a2 not heard for 21s274ms
+                       - agent a2 silent for 21s274ms
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
   35.71  controller1  a is healthy for app1
@@ -63,14 +63,14 @@
   45.00  b2           fences app1 in b
   50.32  controller1  b is failed for app1
                        - 0 of 2 agents report
-                       - agent b1 not heard for 5s673ms
-                       - agent b2 not heard for 5s936ms
+                       - agent b1 silent for 5s673ms
+                       - agent b2 silent for 5s936ms
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   50.32  controller1  failover of app1 to a held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.636Z; the next may begin at 2023-11-14T23:00:14.636Z; to fail over sooner: holdfast failover app1 --reason …
   50.32  people       are paged: Customers cannot use app1: active region b is failed; failover held
                        - waits for: the hold to end, or your decision
-                       - either: repair b, or wait for it: nothing is lost, and the trouble lasts until then
+                       - either: repair b, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in a: customers are served in about 4s, and at most 13s of writes (measured 1s ago) stay behind in b, and are lost unless you fetch them later; the plan allows 1m
                        - holdfast failover app1 --reason INC-2
                        - to go on in a:

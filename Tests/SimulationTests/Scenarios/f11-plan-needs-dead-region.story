@@ -5,13 +5,13 @@
    5.00  a2           fences app1 in a
   10.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s76ms
-                       - agent a2 not heard for 6s274ms
+                       - agent a1 silent for 6s76ms
+                       - agent a2 silent for 6s274ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   11.51  controller1  votes for proposal 1 of app1
@@ -23,8 +23,8 @@
   11.51  controller1  app1-1: drain.a2 begins, try 1
   11.51  controller1  app1-1: drain.a1 failed: agent a1 of a is not connected
   11.51  controller1  app1-1: drain.a2 failed: agent a2 of a is not connected
-  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a1 needs a person
-                       - waits for: your decision: nothing happens by itself
+  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a1 needs an operator
+                       - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 drain.a1 --reason INC-1
                        - or: skip: the rest runs without what drain.a1 does
@@ -34,8 +34,8 @@
                        - to try it again, once the cause is repaired:
                        - holdfast executions retry app1-1 drain.a1 --reason INC-1
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a2 needs a person
-                       - waits for: your decision: nothing happens by itself
+  11.52  people       are paged: Customers cannot use app1: app1-1: drain.a2 needs an operator
+                       - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 drain.a1 --reason INC-1
                        - or: skip: the rest runs without what drain.a1 does
@@ -50,7 +50,7 @@
   45.00  controller1  app1-1: drain.a1 skipped by ada: done by hand
   45.00  controller1  app1-1: drain.a2 skipped by ada: done by hand
   45.00  controller1  app1-1: deploy begins, try 1 on b1
-  45.00  ada          is told: execution app1-1 has received the order; watch it: holdfast executions follow app1-1
+  45.00  ada          is told: execution app1-1 has received the command; watch it: holdfast executions follow app1-1
   45.00  ada          is told: step deploy is running; wait for it, or abort the execution
   45.00  ada          is told: step activate has not begun; one that failed or is in doubt can be skipped
   45.00  ada          is told: step dns has not begun; one that failed or is in doubt can be skipped
@@ -67,7 +67,7 @@
   45.44  controller1  app1-1: smoke begins, try 1
   45.45  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   45.45  controller1  app1-1 ended, succeededWithFailures: drain.a1 was skipped by ada: done by hand; drain.a2 was skipped by ada: done by hand
-  45.46  people       are told: resolved: app1-1: drain.a1 needs a person
+  45.46  people       are told: resolved: app1-1: drain.a1 needs an operator
   45.46  people       are told: app1 runs in b (app1-1, but some steps failed)
   47.30  customers    1 acknowledged writes of 0s of app1 are not in b
   47.30  customers    write app1 in b again, after 42s500ms without

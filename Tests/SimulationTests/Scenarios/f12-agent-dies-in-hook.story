@@ -18,8 +18,8 @@
    9.35  b2           starts
    9.81  b2           lets app1 be written in b
   37.62  controller1  app1-1: deploy is in doubt: its answer was lost (b1 was restarted before the hook ended); inspection: interrupted on b1
-  37.62  people       are paged: Customers cannot use app1: app1-1: deploy needs a person
-                       - waits for: your decision: nothing happens by itself
+  37.62  people       are paged: Customers cannot use app1: app1-1: deploy needs an operator
+                       - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 deploy --reason INC-1
                        - or: skip: the rest runs without what deploy does
@@ -34,7 +34,7 @@
   40.00  controller1  app1 activated under epoch 2
   40.00  controller1  app1-1: activate succeeded: b is active under epoch 2; /active answers 200 there in a moment
   40.00  controller1  app1-1: dns begins, try 1
-  40.00  ada          is told: execution app1-1 has received the order; watch it: holdfast executions follow app1-1
+  40.00  ada          is told: execution app1-1 has received the command; watch it: holdfast executions follow app1-1
   40.00  ada          is told: step activate is succeeded; there is nothing to skip
   40.00  ada          is told: step dns is running; wait for it, or abort the execution
   40.00  ada          is told: step smoke has not begun; one that failed or is in doubt can be skipped
@@ -43,7 +43,7 @@
   40.13  controller1  app1-1: smoke begins, try 1
   40.14  controller1  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   40.14  controller1  app1-1 ended, succeededWithFailures: deploy was skipped by ada: done by hand
-  40.15  people       are told: resolved: app1-1: deploy needs a person
+  40.15  people       are told: resolved: app1-1: deploy needs an operator
   40.15  people       are told: app1 runs in b (app1-1, but some steps failed)
   41.30  customers    write app1 in b again, after 36s without
 

@@ -7,13 +7,13 @@
    6.45  controller2  leads, term 2
   10.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s85ms
-                       - agent a2 not heard for 6s277ms
+                       - agent a1 silent for 6s85ms
+                       - agent a2 silent for 6s277ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - to see the evidence about a:
                        - holdfast explain a
   11.51  controller3  votes for proposal 1 of app1
@@ -47,7 +47,7 @@
   35.00  WORLD        over: power off a for 30s
   35.22  controller2  a is unreachable for app1
                        - 1 of 2 agents report
-                       - agent a2 not heard for 31s77ms
+                       - agent a2 silent for 31s77ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   36.61  people       are told: resolved: losing one more controller fences b

@@ -8,8 +8,8 @@
    6.81  b1           runs rehearse for app1-1
   12.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s74ms
-                       - agent a2 not heard for 6s277ms
+                       - agent a1 silent for 6s74ms
+                       - agent a2 silent for 6s277ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   12.41  controller1  app1-1 aborted: scenario region-failure on verdict failed takes over
@@ -17,7 +17,7 @@
   12.41  controller1  app1-1 ended, aborted: scenario region-failure on verdict failed takes over; in doubt: rehearse
   12.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   12.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   13.51  controller1  votes for proposal 1 of app1

@@ -14,14 +14,14 @@
    5.34  b2           is gone
   11.22  controller1  b is failed for app1
                        - 0 of 2 agents report
-                       - agent b1 not heard for 6s239ms
-                       - agent b2 not heard for 6s504ms
+                       - agent b1 silent for 6s239ms
+                       - agent b2 silent for 6s504ms
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   11.22  controller1  app1-1 aborted: scenario region-failure on verdict failed takes over
   11.22  controller1  proposal 2: app1 from b to a, scenario region-failure on verdict failed
   11.22  people       are paged: Customers cannot use app1: active region b is failed
-                       - waits for: proof that b takes no more writes. Then Holdfast moves it to a by itself; it gives up in 1m
+                       - waits for: proof that b takes no more writes. Then Holdfast moves it to a automatically; it gives up in 1m
                        - to see the evidence about b:
                        - holdfast explain b
   11.22  controller1  votes for proposal 2 of app1

@@ -12,19 +12,19 @@
    5.34  WORLD        order abort of app1
    5.35  controller1  app1-1 aborted by ada: enough
    5.35  b1           runs deploy for app1-1
-   5.35  ada          is told: execution app1-1 has received the order; customers are not served until the move is finished: holdfast failover app1 --to b --reason …; or go back: holdfast switchover app1 --to a --reason …
+   5.35  ada          is told: execution app1-1 has received the command; customers are not served until the move is finished: holdfast failover app1 --to b --reason …; or roll back: holdfast switchover app1 --to a --reason …
    5.35  b1           lets app1 be written in b
    5.65  b1           has done deploy for app1-1
    5.66  controller1  app1-1: deploy succeeded
    5.66  controller1  app1-1 ended, aborted: enough
    5.66  people       are paged: Customers cannot use app1: app1-1 ended: aborted
-                       - waits for: a person to finish the move: nothing happens by itself
+                       - waits for: an operator to finish the move: nothing happens automatically
                        - to run its runbook again, once the cause is repaired:
                        - holdfast failover app1 --to b --reason INC-1
    5.70  b2           lets app1 be written in b
    7.91  controller1  DNS public of app1 drifted: app1.example.com A is 192.0.2.1 under token v=1;app=app1;epoch=1;region=a, wanted is 192.0.2.2
    7.92  people       are paged: Customers cannot use app1: DNS public is not changed, because the last move is not finished
-                       - waits for: a person to finish the move: nothing happens by itself
+                       - waits for: an operator to finish the move: nothing happens automatically
                        - to run its runbook again, once the cause is repaired:
                        - holdfast failover app1 --to b --reason INC-1
   40.00  WORLD        order switchover of app1 to a

@@ -29,13 +29,13 @@
   17.80  people       are told: Drill: app1 runs in b (app1-1, succeeded)
   23.22  controller1  b is failed for app1
                        - 0 of 2 agents report
-                       - agent b1 not heard for 5s837ms
-                       - agent b2 not heard for 5s497ms
+                       - agent b1 silent for 5s837ms
+                       - agent b2 silent for 5s497ms
                        - a votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   23.22  controller1  proposal 2: app1 from b to a, scenario region-failure on verdict failed
   23.23  people       are paged: Customers cannot use app1: active region b is failed
-                       - waits for: proof that b takes no more writes. Then Holdfast moves it to a by itself; it gives up in 59s
+                       - waits for: proof that b takes no more writes. Then Holdfast moves it to a automatically; it gives up in 59s
                        - to see the evidence about b:
                        - holdfast explain b
   24.91  controller1  votes for proposal 2 of app1

@@ -38,7 +38,7 @@
   40.00  WORLD        over: lose the control plane for 10s with a backup of 28s before
   40.02  controller3  leads, term 1700001045
   43.12  people       are paged: Customers cannot use app1: the control plane was restored; say which region is active
-                       - waits for: your decision: nothing happens by itself
+                       - waits for: your decision: nothing happens automatically
                        - either: a has the newest data: it takes writes from now on
                        - holdfast declare app1 --active a --reason 'as advised'
                        - or: b has the newest data: it takes writes from now on

@@ -9,13 +9,13 @@
    6.45  controller2  leads, term 2
   10.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s85ms
-                       - agent a2 not heard for 6s277ms
+                       - agent a1 silent for 6s85ms
+                       - agent a2 silent for 6s277ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - to see the evidence about a:
                        - holdfast explain a
   11.51  controller3  votes for proposal 1 of app1
@@ -25,8 +25,8 @@
   11.51  controller2  app1-1: deploy begins, try 1 on b1
   11.52  controller2  app1-1: deploy refused: this agent cannot write its state to disk (agent b1)
   11.52  people       are told: app1 moves to b, and loses at most 14s of writes (measured 1s ago)
-  11.53  people       are paged: Customers cannot use app1: app1-1: deploy needs a person
-                       - waits for: your decision: nothing happens by itself
+  11.53  people       are paged: Customers cannot use app1: app1-1: deploy needs an operator
+                       - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 deploy --reason INC-1
                        - or: skip: the rest runs without what deploy does
@@ -43,7 +43,7 @@
                        - a abstains: agents not heard
                        - c votes up: 2 of 2 agents see it up
   15.62  people       are paged: Customers cannot use app1: active region b is degraded
-                       - waits for: your decision: nothing happens by itself
+                       - waits for: your decision: nothing happens automatically
                        - either: retry: the step runs again, and the rest after it
                        - holdfast executions retry app1-1 deploy --reason INC-1
                        - or: skip: the rest runs without what deploy does
@@ -54,8 +54,8 @@
                        - holdfast executions retry app1-1 deploy --reason INC-1
   16.02  controller2  a is unknown for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 11s685ms
-                       - agent a2 not heard for 11s877ms
+                       - agent a1 silent for 11s685ms
+                       - agent a2 silent for 11s877ms
                        - b abstains: checks not decided
                        - c votes down: 2 of 2 agents see it down
   16.36  b2           starts
@@ -72,15 +72,15 @@
   30.00  WORLD        order retry of app1
   30.00  controller2  app1-1: deploy tried again by ada: once more
   30.00  controller2  app1-1: deploy begins, try 2 on b1
-  30.00  ada          is told: execution app1-1 has received the order; watch it: holdfast executions follow app1-1
+  30.00  ada          is told: execution app1-1 has received the command; watch it: holdfast executions follow app1-1
   30.00  ada          is told: step activate is waiting; only one that failed or is in doubt can be tried again
   30.00  ada          is told: step dns is waiting; only one that failed or is in doubt can be tried again
   30.00  ada          is told: step smoke is waiting; only one that failed or is in doubt can be tried again
   30.00  b1           runs deploy for app1-1
   31.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 27s85ms
-                       - agent a2 not heard for 27s277ms
+                       - agent a1 silent for 27s85ms
+                       - agent a2 silent for 27s277ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   32.00  b1           has done deploy for app1-1
@@ -94,7 +94,7 @@
   32.14  controller2  app1-1: smoke begins, try 1
   32.15  controller2  app1-1: smoke succeeded: http://app1.example.com/health answers as expected
   32.15  controller2  app1-1 ended, succeeded: every step is done
-  32.16  people       are told: resolved: app1-1: deploy needs a person
+  32.16  people       are told: resolved: app1-1: deploy needs an operator
   32.16  people       are told: app1 runs in b (app1-1, succeeded)
   32.30  customers    1 acknowledged writes of 0s of app1 are not in b
   32.30  customers    write app1 in b again, after 27s500ms without
@@ -107,7 +107,7 @@
                        - holdfast agents
 
 held    expect "deploy refused: this agent cannot write its state to disk"
-held    expect a page about "deploy needs a person"
+held    expect a page about "deploy needs an operator"
 held    expect app1 is not written in b before 24s
 held    expect app1 is served in the end by b
 held    every rule of the safety contract

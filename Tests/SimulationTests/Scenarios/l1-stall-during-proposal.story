@@ -7,20 +7,20 @@
    6.45  controller2  leads, term 2
   10.42  controller2  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s85ms
-                       - agent a2 not heard for 6s277ms
+                       - agent a1 silent for 6s85ms
+                       - agent a2 silent for 6s277ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.42  controller2  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.42  WORLD        freeze controller3 for 3s
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - to see the evidence about a:
                        - holdfast explain a
   13.42  WORLD        over: freeze controller3 for 3s
   13.51  controller2  proposal 1 of app1 closed: a majority of the controllers no longer agrees on the verdict
   13.51  people       are paged: Customers cannot use app1: move from a to b given up
-                       - waits for: the scenario region-failure, which starts by itself
+                       - waits for: the scenario region-failure, which starts automatically
                        - to see the evidence about a:
                        - holdfast explain a
   18.43  controller2  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.620Z, 1 in a row were given up; the next may begin at 2023-11-14T22:30:24.713Z; to fail over sooner: holdfast failover app1 --reason …

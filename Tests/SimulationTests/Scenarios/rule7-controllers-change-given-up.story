@@ -15,13 +15,13 @@
   35.00  a2           fences app1 in a
   40.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s74ms
-                       - agent a2 not heard for 6s274ms
+                       - agent a1 silent for 6s74ms
+                       - agent a2 silent for 6s274ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   40.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   40.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   51.71  controller1  votes for proposal 1 of app1

@@ -13,13 +13,13 @@
   30.00  a2           fences app1 in a
   35.62  controller4  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s541ms
-                       - agent a2 not heard for 5s872ms
+                       - agent a1 silent for 6s541ms
+                       - agent a2 silent for 5s872ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   35.62  controller4  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   35.62  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 59s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 59s
                        - to see the evidence about a:
                        - holdfast explain a
   36.91  controller4  votes for proposal 1 of app1

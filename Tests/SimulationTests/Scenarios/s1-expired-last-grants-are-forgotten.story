@@ -10,13 +10,13 @@
   50.35  controller2  starts
   55.37  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 7s976ms
-                       - agent a2 not heard for 8s177ms
+                       - agent a1 silent for 7s976ms
+                       - agent a2 silent for 8s177ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   55.37  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   55.37  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m
                        - to see the evidence about a:
                        - holdfast explain a
   55.38  controller1  votes for proposal 1 of app1

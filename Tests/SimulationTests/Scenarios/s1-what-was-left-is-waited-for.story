@@ -5,13 +5,13 @@
    7.39  controller1  leads, term 2
   12.58  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 5s200ms
-                       - agent a2 not heard for 5s200ms
+                       - agent a1 silent for 5s200ms
+                       - agent a2 silent for 5s200ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   12.58  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   12.58  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m32s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m32s
                        - to see the evidence about a:
                        - holdfast explain a
   34.14  a2           fences app1 in a

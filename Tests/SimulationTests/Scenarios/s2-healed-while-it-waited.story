@@ -11,7 +11,7 @@
   12.41  controller1  failover of app1 to b held: freeze: frozen by ada: an audit
   12.42  people       are paged: Customers cannot use app1: active region a is failed; failover held
                        - waits for: the hold to end, or your decision
-                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: at most 10s of writes (measured 2s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 1m
                        - holdfast unfreeze app1 --reason INC-1
                        - to end the freeze, and let it move to b:

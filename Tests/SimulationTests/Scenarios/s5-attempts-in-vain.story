@@ -5,19 +5,19 @@
    5.00  a2           fences app1 in a
   10.41  controller1  a is failed for app1
                        - 0 of 2 agents report
-                       - agent a1 not heard for 6s76ms
-                       - agent a2 not heard for 6s274ms
+                       - agent a1 silent for 6s76ms
+                       - agent a2 silent for 6s274ms
                        - b votes down: 2 of 2 agents see it down
                        - c votes down: 2 of 2 agents see it down
   10.41  controller1  proposal 1: app1 from a to b, scenario region-failure on verdict failed
   10.41  WORLD        unready app1 in b for 5s
   10.42  people       are paged: Customers cannot use app1: active region a is failed
-                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b by itself; it gives up in 1m29s
+                       - waits for: proof that a takes no more writes. Then Holdfast moves it to b automatically; it gives up in 1m29s
                        - to see the evidence about a:
                        - holdfast explain a
   12.71  controller1  proposal 1 of app1 closed: readiness: checks of b are down: ready (accept it with --override readiness)
   12.71  people       are paged: Customers cannot use app1: move from a to b given up
-                       - waits for: the scenario region-failure, which starts by itself
+                       - waits for: the scenario region-failure, which starts automatically
                        - to see the evidence about a:
                        - holdfast explain a
   12.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:14.636Z, 1 in a row were given up; the next may begin at 2023-11-14T22:30:23.932Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
@@ -35,7 +35,7 @@
   25.01  WORLD        unready app1 in b for 5s
   28.71  controller1  proposal 2 of app1 closed: readiness: checks of b are down: ready (accept it with --override readiness)
   28.71  people       are paged: Customers cannot use app1: move from a to b given up
-                       - waits for: the scenario region-failure, which starts by itself
+                       - waits for: the scenario region-failure, which starts automatically
                        - to see the evidence about a:
                        - holdfast explain a
   28.71  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:29.232Z, 2 in a row were given up; the next may begin at 2023-11-14T22:30:39.932Z; to fail over sooner: holdfast failover app1 --reason …; readiness: checks of b are down: ready (accept it with --override readiness)
@@ -65,7 +65,7 @@
   53.01  controller1  failover of app1 to b held: cool-down: the last failover by a scenario began at 2023-11-14T22:30:43.232Z, 3 in a row were given up; the next may begin at 2023-11-14T22:32:13.232Z; to fail over sooner: holdfast failover app1 --reason …
   53.01  people       are paged: Customers cannot use app1: failover held
                        - waits for: the hold to end, or your decision
-                       - either: repair a, or wait for it: nothing is lost, and the trouble lasts until then
+                       - either: repair a, or wait for it: nothing is lost, and the incident lasts until then
                        - or: go on in b: at most 1m52s of writes (measured 1s ago) stay behind in a, and are lost unless you fetch them later; the plan allows 5m
                        - holdfast failover app1 --reason INC-1
                        - to go on in b:

@@ -135,7 +135,7 @@ struct EtcdProbeTests {
             }
             #expect(
                 refusal?.code == .rejected
-                    && refusal?.message.contains("two hosts work as controller c1, and the other one at 10.1.0.6")
+                    && refusal?.message.contains("two hosts run as controller c1, and the other one at 10.1.0.6")
                         == true
             )
             let term = try await original.campaign(process)

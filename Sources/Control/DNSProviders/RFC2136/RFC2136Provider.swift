@@ -74,7 +74,7 @@ package struct RFC2136Provider: DNSProvider {
         let reply = try await client.ask(DNSQuestion(name: settings.zone, type: .soa), at: settings.server, key: key)
         guard reply.isSigned, let server = reply.signature?.serverTime else {
             throw failure(of: reply, "a signed question about \(settings.zone)", passing: .rejected)
-                ?? PortError(.rejected, "DNS server \(settings.server) does not tell its time")
+                ?? PortError(.rejected, "DNS server \(settings.server) does not report its time")
         }
         return skew(server)
     }

@@ -41,7 +41,9 @@ extension Route53Provider {
 
     private func requireArrival() async throws(PortError) {
         guard let change = memory.withLock({ $0.change }) else { return }
-        let (now, onItsWay) = (time.now.instant, "Route 53 has not yet told all of its name servers")
+        let (now, onItsWay) = (
+            time.now.instant, "Route 53 has not yet propagated the change to all of its name servers"
+        )
         guard change.asked.map({ now - $0 >= Self.pollInterval }) ?? true else {
             throw PortError(.conditionFailed, onItsWay)
         }

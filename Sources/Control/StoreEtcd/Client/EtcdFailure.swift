@@ -55,7 +55,7 @@ extension EtcdFailure {
             )
         case (3, "etcdserver: user name is empty"):
             self = .refused(
-                PortError(.rejected, "\(endpoint) asks who this is: name user and password_file under etcd:")
+                PortError(.rejected, "\(endpoint) requires authentication: name user and password_file under etcd:")
             )
         case (7, _):
             self = .refused(
@@ -96,7 +96,7 @@ extension EtcdFailure {
     }
 
     private static func outOfSpace(_ endpoint: String) -> String {
-        "etcd has no room left (asked: \(endpoint)), nothing was written: compact and defragment it, then etcdctl alarm disarm"
+        "etcd has no space left (asked: \(endpoint)), nothing was written: compact and defragment it, then etcdctl alarm disarm"
     }
 
     private static var tooManyOperations: String {

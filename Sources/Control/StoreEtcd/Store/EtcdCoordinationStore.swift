@@ -350,8 +350,8 @@ extension EtcdCoordinationStore {
                 let place = snapshot.places[controller]?.address.map { " at \($0)" } ?? ""
                 throw PortError(
                     .rejected,
-                    "two hosts work as controller \(controller), and the other one\(place) is online: stop and disable holdfast-controller "
-                        + "on the copy, or give the copy a name and a certificate of its own"
+                    "two hosts run as controller \(controller), and the other one\(place) is online: stop and disable holdfast-controller "
+                        + "on the copy, or give the copy its own name and certificate"
                 )
             }
             do { try await time.sleep(until: time.now.instant + .milliseconds(250)) } catch {

@@ -12,7 +12,7 @@ extension AdminRequests {
     ) {
         let set = snapshot.controllerSet
         guard context.journalledSetVersion <= set.version else {
-            return answer(request, .refused, "another change has just been ordered: see holdfast controllers")
+            return answer(request, .refused, "another change has just been requested: see holdfast controllers")
         }
         if case .cancel = change { return giveUpChange(reason: reason, for: request, by: name) }
         let members = change.members(after: set.members)

@@ -19,14 +19,14 @@ extension AdminRequests {
     private func answer(toRepetitionOf key: IdempotencyKey) -> OperatorAnswer? {
         if let first = cluster.access.completedCommand(like: key) {
             guard first.key == key else {
-                let message = "the key \(key.text) was used for another order; give each order a key of its own"
+                let message = "the key \(key.text) was used for another request; give each request its own key"
                 return OperatorAnswer(refusal: .keyReused, message)
             }
             return (try? OperatorJSON.answer(from: Array(first.answer.utf8)))
                 ?? OperatorAnswer(.done, "it was done before")
         }
         if keysUnderWay.values.contains(where: { $0.text == key.text && $0.by == key.by }) {
-            let message = "the first order with the key \(key.text) is still under way; send it again in a moment"
+            let message = "the first request with the key \(key.text) is still under way; send it again in a moment"
             return OperatorAnswer(refusal: .keyInUse, message)
         }
         return context.refusal(ofKinds: JournalKinds.access).map { OperatorAnswer(.refused, $0) }

@@ -33,7 +33,7 @@ extension AdminRequests {
         for member in members.all {
             metrics.gauge(
                 "store_member_healthy",
-                "1 while the member of etcd is in the quorum, is connected to its peers, and has room.",
+                "1 while the member of etcd is in the quorum, is connected to its peers, and has free space.",
                 ["member": member.probed.name, "region": member.region?.rawValue ?? "unknown"],
                 is: member.probed.state == .healthy && members.all.allSatisfy { members.areConnected(member, $0) }
             )
@@ -52,7 +52,7 @@ extension AdminRequests {
             ] {
                 metrics.gauge(
                     "agents",
-                    "Agents, as this controller hears them.",
+                    "Agents by state, as this controller sees them.",
                     ["region": region.rawValue, "state": state],
                     Double(count)
                 )
@@ -60,7 +60,7 @@ extension AdminRequests {
             let shortages = expected.reduce(0) { $0 + ($1.hello?.shortages.count ?? 0) }
             metrics.gauge(
                 "shortages",
-                "Disks, connections and slots that run out on hosts of agents.",
+                "Disks, connections and replication slots that are running low on agent hosts.",
                 ["region": region.rawValue],
                 Double(shortages)
             )
@@ -110,7 +110,7 @@ extension AdminRequests {
         )
         metrics.gauge(
             "application_questions",
-            "Questions and failed steps that wait for a person.",
+            "Questions and failed steps that wait for an operator.",
             labels,
             Double(questions)
         )

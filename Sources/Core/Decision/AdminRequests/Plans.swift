@@ -106,7 +106,7 @@ extension AdminRequests {
         let regressions = state.plan.regressions(by: plan)
         guard isOutage, !regressions.isEmpty else { return nil }
         return """
-            \(plan.application) is in trouble, and this plan makes its recovery worse: it \(regressions.joined(separator: ", ")). \
+            \(plan.application) is unhealthy, and this plan makes its recovery worse: it \(regressions.joined(separator: ", ")). \
             holdfast plan show \(plan.application) prints the plan in force; to apply this one all the same, add --override \(PlanOverride.duringOutage.rawValue)
             """
     }

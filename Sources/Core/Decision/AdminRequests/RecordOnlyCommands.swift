@@ -91,7 +91,7 @@ extension AdminRequests {
             incident: incident
         )
         record(.followUp(.promised(action, by: name)))
-        answer(request, .done, "\(action.id) is noted; people are reminded of it from \(due.text) on")
+        answer(request, .done, "\(action.id) is noted; reminders are sent from \(due.text) on")
     }
 
     mutating func finish(_ id: ActionID, _ reason: String, for request: RequestNumber, by name: OperatorName) {

@@ -253,7 +253,7 @@ extension AdminRequests {
             let assessment = monitoring.assessment(of: region, for: application)
             let blindness =
                 monitoring.isBlind(at: now.instant)
-                ? ["\(settings.id) hears no agent of another region: \(Self.blind)"] : []
+                ? ["\(settings.id) gets no reports from agents of other regions: \(Self.blind)"] : []
             return ExplanationView.Judgement(
                 application: application,
                 state: view,

@@ -32,7 +32,7 @@ extension Alerting {
             ["\(reason), reported by controller \(settings.id) after \(QuorumWatch.patience.text)"] + lostRegions
                 + monitoring.storeMembers(at: now).faults.map(\.displayText)
                 + [
-                    "until this is fixed, nothing moves, automatically or by order; leases are renewed where agents reach a majority of the controllers"
+                    "until this is fixed, nothing moves, automatically or manually; leases are renewed where agents reach a majority of the controllers"
                 ]
                 + IncidentSubject.quorum.lastLines(of: nil),
             to: channels(for: nil)
@@ -65,7 +65,7 @@ extension Alerting {
         )
         guard isLeader else { return }
         let incident = cluster.nextIncident
-        let text = "\(problem.reason), from \(problem.since) to \(now.wall); people were paged without the store"
+        let text = "\(problem.reason), from \(problem.since) to \(now.wall); on-call was paged without the store"
         record(.incident(.opened(incident, about: .quorum, Self.quorumTitle)))
         record(.incident(.noted(incident, [text])))
         record(.incident(.resolved(id: incident, by: nil, reason: reason)))
@@ -211,9 +211,9 @@ extension Alerting {
         else { return }
         raise(
             .verdicts,
-            "no verdicts: the controllers hear too few agents",
+            "no verdicts: the controllers get reports from too few agents",
             details: [
-                "\(set.everyone.count - blind.count) of \(set.everyone.count) controllers hear agents outside their own region; "
+                "\(set.everyone.count - blind.count) of \(set.everyone.count) controllers get reports from agents outside their own region; "
                     + "\(set.majority) are needed",
                 "blind: \(blind.map(\.rawValue).joined(separator: ", ")); the cause is probably their own uplink, resolver or clock, "
                     + "so no region counts as failed",

@@ -43,7 +43,7 @@ extension Alerting {
         return [
             "summary of \(incident.id): \(incident.headline), from \(incident.openedAt.text) on; \(recovery.scenario) had ended after \((now.wall - incident.openedAt).brief.text)",
             "its report: holdfast report \(incident.id)",
-            "the post-mortem is due by \(action.due.text) (\(action.id)); to invite people: holdfast report \(incident.id) --invitation",
+            "the post-mortem is due by \(action.due.text) (\(action.id)); to send invitations: holdfast report \(incident.id) --invitation",
         ]
     }
 

@@ -151,7 +151,7 @@ extension Alerting {
         guard !newEntries.isEmpty, let first = expiries.first?.value else { return }
         let title =
             newEntries.count == 1
-            ? "a certificate ends at \(first)" : "\(newEntries.count) certificates end, the first at \(first)"
+            ? "a certificate expires at \(first)" : "\(newEntries.count) certificates expire, the first at \(first)"
         let id = cluster.nextIncident
         record(.incident(.opened(id, about: .certificates, title)))
         record(.incident(.noted(id, newEntries, facts: unreported.map { fact($0.key, $0.value) })))
@@ -253,9 +253,9 @@ extension CertificateFault {
         case .endsSoon(let end): "ends at \(end): \(peer.renewal)"
         case .expired(let end): "expired at \(end): \(peer.renewal)"
         case .notValidBefore(let begin):
-            "is not valid before \(begin): set the clocks of its host and of the controllers right"
+            "is not valid before \(begin): correct the clocks of its host and of the controllers"
         case .revoked: "is revoked: \(peer.renewal)"
-        case .foreign: "is of another authority: \(peer.renewal)"
+        case .foreign: "was issued by another CA: \(peer.renewal)"
         }
     }
 }

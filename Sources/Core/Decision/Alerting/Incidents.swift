@@ -149,7 +149,7 @@ extension IncidentSubject {
 
     /// The last lines of a page, unless a briefing replaces them: a read-only command that shows the current state.
     func lastLines(of incident: IncidentID?) -> [String] {
-        Briefing.Next("to see how it stands", command(of: incident)).lines
+        Briefing.Next("to see its status", command(of: incident)).lines
     }
 
     func command(of incident: IncidentID?) -> String {
@@ -206,7 +206,7 @@ extension Alerting {
         let title = "\(operatorName) leads the work on: \(incident.headline)"
         let recipients = (own + channelsWithPage(about: incident)).unique
         notify(.note, incident.subject, incident.id, title, ["\(name) has handed it over"], to: recipients)
-        let advice = own.isEmpty ? "; tell \(operatorName) yourself: the plan has no such contact" : ""
+        let advice = own.isEmpty ? "; notify \(operatorName) yourself: the plan has no such contact" : ""
         answer(request, .done, "\(operatorName) leads the work on incident \(incident.id)\(advice)")
     }
 }

@@ -18,7 +18,7 @@ extension Alerting {
                 about: .fence(agent, application),
                 "\(application): two hosts work as agent \(agent)",
                 details: [
-                    "both have its certificate: stop the agent on the wrong host, and give that host a certificate of its own "
+                    "both have its certificate: stop the agent on the wrong host, and give that host its own certificate "
                         + "(holdfast add-host); then run holdfast incidents resolve INCIDENT --reason …"
                 ]
             )

@@ -30,7 +30,7 @@ extension Alerting {
             let waited = (now.wall - escalation.since).brief
             let lines = [
                 "no one has acknowledged it for \(waited.roundedText)",
-                "take it on: holdfast incidents ack \(incident.id)",
+                "acknowledge it: holdfast incidents ack \(incident.id)",
             ]
             let ids = escalation.to.map(\.id)
             record(.incident(.escalated(id: incident.id, application: escalation.application, to: ids)))

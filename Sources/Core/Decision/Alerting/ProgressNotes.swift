@@ -30,7 +30,7 @@ extension Alerting {
         let (application, region) = (state.plan.application, state.assignment.region)
         let questions = cluster.questions.values.map(\.question)
         if let question = questions.first(where: { $0.application == application && $0.holdsUpRecovery }) {
-            return "\(application) waits for people: \(question.text) (\(question.approval))"
+            return "\(application) waits for an operator: \(question.text) (\(question.approval))"
         }
         if let open = cluster.openRecovery(of: application) {
             return "\(application): \(open.id) is under way: holdfast executions show \(open.id)"
@@ -65,7 +65,7 @@ extension Question {
 extension Incident {
     /// Prompts the incident commander, who knows more than the bare facts.
     fileprivate func question(to commander: OperatorName) -> String {
-        "\(commander), what do you know? holdfast incidents note \(id) \"…\""
+        "\(commander), please post an update: holdfast incidents note \(id) \"…\""
     }
 
     fileprivate var lastProgress: Timestamp {

@@ -34,7 +34,10 @@ extension Alerting {
         let members = monitoring.storeMembers(at: now)
         pageAbout(members.faults.filter { !isPagedWithItsController($0) })
         guard store.faults.isEmpty, members.faults.isEmpty, store.isCompacted ?? hasLedForLong else { return }
-        settle(.store, members.all.isEmpty ? "it has room again" : "every member of etcd works, and has room")
+        settle(
+            .store,
+            members.all.isEmpty ? "it has free space again" : "every etcd member is healthy, and has free space"
+        )
     }
 
     private mutating func pageAbout(_ faults: [StoreMembers.Fault]) {

@@ -94,10 +94,10 @@ enum LocalEvidence: Hashable, Sendable {
 
     func text(at now: Instant) -> String {
         switch self {
-        case .noAgents: "no agent of this region has been heard in the last 24 hours"
+        case .noAgents: "no agent of this region has reported in the last 24 hours"
         case .allDrained(let count): "all agents of this region are drained: \(count)"
         case .reporting(let count, let expected): "\(count) of \(expected) agents report"
-        case .notHeard(let agent, let since): "agent \(agent) not heard for \((now - since).roundedText)"
+        case .notHeard(let agent, let since): "agent \(agent) silent for \((now - since).roundedText)"
         case .down(let check, let agent, let summary): "agent \(agent): \(check) down, \(summary)"
         }
     }

@@ -84,7 +84,7 @@ extension Monitoring {
         health.probe?.fullDirectory.map {
             ControllerDefect(
                 part: "its disk",
-                reason: "no room is left for its copy of the journal: free space on the disk of \($0)"
+                reason: "no space is left for its copy of the journal: free space on the disk of \($0)"
             )
         }
     }

@@ -47,7 +47,7 @@ extension Recovery {
                 of: task,
                 details,
                 advice: mayBeAdopted
-                    ? ["to have it put right: holdfast dns adopt \(task.application) \(task.group.id) --reason …"] : []
+                    ? ["to correct it: holdfast dns adopt \(task.application) \(task.group.id) --reason …"] : []
             )
         case .unseen(let reason):
             guard dnsWatch.noteLostAnswer(key) else { return }

@@ -31,7 +31,12 @@ extension Recovery {
             return [Denial(.plan, "\(application) is not in its home region, where a drill begins: \(remedy)")]
         }
         guard let verdict = state.verdicts[region], verdict != .healthy else { return [] }
-        return [Denial(.targetHealthier, "\(region) is \(verdict.rawValue), and a drill begins only while all is well")]
+        return [
+            Denial(
+                .targetHealthier,
+                "\(region) is \(verdict.rawValue), and a drill begins only while everything is healthy"
+            )
+        ]
     }
 
     mutating func reviewTrips() {
@@ -95,7 +100,9 @@ extension Recovery {
         guard execution.movingDrill != nil, let state = cluster.applications[execution.application],
             let home = state.plan.home, let due = state.tripEndsAt
         else { return [] }
-        return ["it moves back to \(home) \(due <= now.wall ? "as soon as all is well there" : "at \(due.text)")"]
+        return [
+            "it moves back to \(home) \(due <= now.wall ? "as soon as everything is healthy there" : "at \(due.text)")"
+        ]
     }
 
     /// Notifies operators, who expect the drill to move the application and back, that something else has ended it.

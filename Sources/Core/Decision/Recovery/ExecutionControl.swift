@@ -21,7 +21,11 @@ extension Recovery {
             return answer(request, .refused, danger)
         }
         if let refusal = adopt(execution, result) { return answer(request, .refused, refusal) }
-        answer(request, .done, "execution \(id) has received the order\(consequence(of: command, for: before.header))")
+        answer(
+            request,
+            .done,
+            "execution \(id) has received the command\(consequence(of: command, for: before.header))"
+        )
     }
 
     /// A consequence of the command that the operator may not expect.
@@ -36,7 +40,7 @@ extension Recovery {
             // An old primary has to rejoin the new one first.
             guard databasesWithoutSource(in: header.source, state).isEmpty else { return finishing }
             return
-                "\(finishing); or go back: holdfast switchover \(header.application) --to \(header.source) --reason …"
+                "\(finishing); or roll back: holdfast switchover \(header.application) --to \(header.source) --reason …"
         }
         if case .retry = command, header.preparing != nil {
             return "; when all its steps have succeeded, the move begins\(state.fenceClause)"

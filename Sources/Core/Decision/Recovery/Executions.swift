@@ -100,7 +100,7 @@ extension Recovery {
             let commands = (alert.mayTryAgain ? ["retry \(id) \(step)"] : []) + ["skip \(id) \(step)", "abort \(id)"]
             page(
                 about: execution,
-                "\(id): \(step) needs a person",
+                "\(id): \(step) needs an operator",
                 details: [alert.text] + placeDuringPreparation(execution.state.header)
                     + commands.map { "holdfast executions \($0) --reason …" }
             )

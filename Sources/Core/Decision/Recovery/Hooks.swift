@@ -67,7 +67,7 @@ extension Recovery {
     private func interruption(of inspection: HookDispatcher.Inspection) -> String {
         let (agent, ledger) = (inspection.agent, inspection.request.ledger)
         guard let ledger, monitoring.agents[agent]?.hello?.ledger != ledger else { return "interrupted on \(agent)" }
-        return "\(agent) has lost its record of hooks since it received the order, so the outcome is unknown"
+        return "\(agent) has lost its record of hooks since it received the request, so the outcome is unknown"
     }
 
     /// Asks a reconnected agent again about its hook requests. Like the requests, the queries wait for the commit: an
@@ -176,7 +176,7 @@ extension HookStatus.State {
         switch self {
         // The agent was asked because it had come back. If a hook outlives its agent, its end is never reported.
         case .running: .outcomeUnknown(reason: "\(agent) came back while the hook was still running")
-        case .notStarted: .outcomeUnknown(reason: "\(agent) does not know this order")
+        case .notStarted: .outcomeUnknown(reason: "\(agent) does not know this request")
         case .succeeded(let outputs): .succeeded(outputs: outputs, summary: outputs["summary"] ?? "")
         case .failed(let code, let summary): .failed(reason: "exit code \(code) on \(agent): \(summary)")
         case .timedOut: .outcomeUnknown(reason: "killed at its time limit on \(agent)")

@@ -17,7 +17,7 @@ extension Recovery {
         }
         guard !scenario.movesRegion else {
             let message = """
-                \(id) moves \(application) to another region: while all is well, run holdfast switchover \(application) --reason …; \
+                \(id) moves \(application) to another region: while everything is healthy, run holdfast switchover \(application) --reason …; \
                 in an outage, \(state.failoverByHand)
                 """
             return answer(request, .usage, message)

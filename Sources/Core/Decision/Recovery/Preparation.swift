@@ -74,7 +74,7 @@ extension Recovery {
             state.assignment.epoch == header.epoch, !moves.isWanted(of: header.application),
             let command = header.preparing?.command(toMove: header.application, to: header.target)
         else { return [] }
-        return placeDuringPreparation(header) + ["order the move again: \(command)"]
+        return placeDuringPreparation(header) + ["request the move again: \(command)"]
     }
 }
 

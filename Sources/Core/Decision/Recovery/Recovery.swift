@@ -56,7 +56,7 @@ struct Recovery: Layer {
             (printed, dnsWatch, obstacleWatch) = (PrintedLines(), DNSWatch(), ObstacleWatch())
             votedAt = [:]
         case .planReplaced(let before, let plan):
-            notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home from now on")
+            notifyOfEndedTrip(of: before, because: "\(before.assignment.region) is its home region from now on")
             forgetDrills(of: before.plan, replacedBy: plan)
             forgetDNS(of: before.plan, replacedBy: plan)
         case .found(let finding): act(on: finding)

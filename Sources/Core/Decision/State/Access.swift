@@ -80,7 +80,7 @@ extension Access {
         guard now < token.until else {
             return OperatorAnswer(
                 refusal: .token,
-                "the token \(token.name) ended at \(token.until.text); to get another: \(remedy)"
+                "the token \(token.name) expired at \(token.until.text); to get another: \(remedy)"
             )
         }
         guard command.needs <= token.may else {
@@ -91,7 +91,7 @@ extension Access {
         guard case .addToken(_, _, _, let lasts, _) = command, lasts > token.until - now else { return nil }
         return OperatorAnswer(
             refusal: .role,
-            "the token \(token.name) ends at \(token.until.text), and adds none that lasts longer"
+            "the token \(token.name) expires at \(token.until.text), and cannot add one that lasts longer"
         )
     }
 }

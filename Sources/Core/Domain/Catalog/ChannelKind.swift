@@ -31,7 +31,7 @@ package enum ChannelKind: String, Kind {
     }
 
     private static let statusPageEntry = CatalogEntry(
-        meaning: "Tells customers on a status page of Atlassian Statuspage.",
+        meaning: "Notifies customers on an Atlassian Statuspage.",
         parameters: [
             .required("page", .text, "its id"),
             .required("key_file", .file, "a file with the API key, in one line"),
@@ -66,7 +66,7 @@ package enum ChannelKind: String, Kind {
     )
 
     private static let pagerDutyEntry = CatalogEntry(
-        meaning: "Opens an alert in PagerDuty, and resolves it when the trouble is over.",
+        meaning: "Opens an alert in PagerDuty, and resolves it when the problem clears.",
         parameters: [
             .required("key_file", .file, "the integration key of the service (Events API v2), in one line"),
             .optional("token_file", .file, "a read-only API key, in one line: to acknowledge in PagerDuty then counts"),

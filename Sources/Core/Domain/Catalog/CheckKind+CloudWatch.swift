@@ -18,7 +18,7 @@ extension CheckKind {
     static let steeringTraits = Traits(
         entry: CatalogEntry(
             meaning:
-                "Tells Amazon CloudWatch whether the region is active; a plan with steered records gets it by itself.",
+                "Reports to Amazon CloudWatch whether the region is active; a plan with steered records gets it automatically.",
             parameters: ParameterDescription.ofAWS,
             permissions: [AWSPermission("cloudwatch", ["PutMetricData"], on: .holdfastMetrics)]
         ),

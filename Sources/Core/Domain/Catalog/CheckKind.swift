@@ -172,7 +172,7 @@ extension CheckKind {
                 .optional(
                     "writes",
                     .flag,
-                    "false: no test write; otherwise each check writes an empty message to the log"
+                    "false: no test write; otherwise each check writes an empty message to the WAL"
                 ),
                 .optional(
                     "latency_above",

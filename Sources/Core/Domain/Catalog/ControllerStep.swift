@@ -47,19 +47,19 @@ package enum ControllerStep: String, Hashable, Sendable, CaseIterable {
     )
 
     private static let notifyEntry = CatalogEntry(
-        meaning: "Sends people a message over one channel.",
+        meaning: "Sends a notification over one channel.",
         parameters: [
             .required("channel", .channel, "the channel to use"),
             .required("text", .text, "the message, or {file: NAME} of one beside the plan"),
             .optional(
                 "ends",
                 .flag,
-                "true: announces that the trouble is over, and resolves the incident on a status page"
+                "true: announces that the outage is over, and resolves the incident on a status page"
             ),
         ],
         actsOutside: true,
         // A duplicate message is better than none, and receivers deduplicate.
         isSafeToRepeat: true,
-        summary: { "Tells \($0["channel"]): \($0["text"])" }
+        summary: { "Notifies \($0["channel"]): \($0["text"])" }
     )
 }

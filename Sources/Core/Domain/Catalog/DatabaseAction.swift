@@ -52,7 +52,7 @@ extension DatabaseAction {
         case .promote:
             entry(
                 "Promotes a \(product) standby, and tests that it takes writes.",
-                .optional("at_least", .text, "a log position (LSN) of its source that it must reach first"),
+                .optional("at_least", .text, "a WAL position (LSN) of its source that it must reach first"),
                 timeout: .seconds(300),
                 summary: {
                     "Lets the database \($0.database) take the writes\($0.given("at_least") == nil ? "" : ", once it has all earlier ones")."

@@ -51,14 +51,14 @@ package enum StepKind: Kind {
     )
 
     private static let approvalEntry = CatalogEntry(
-        meaning: "Asks a person and waits for the answer; the step fails if it is rejected.",
+        meaning: "Asks an operator and waits for the answer; the step fails if it is rejected.",
         parameters: [.required("question", .text, "the question")],
         // Operators need far longer than automated steps.
         defaultTimeout: .seconds(3600),
         // The journal has the answer if it was given.
         isSafeToRepeat: true,
         preparation: .anywhere,
-        summary: { "Asks a person\($0.given("question").map { ": \($0)" } ?? ".")" }
+        summary: { "Asks an operator\($0.given("question").map { ": \($0)" } ?? ".")" }
     )
 }
 

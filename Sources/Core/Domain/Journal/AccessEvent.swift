@@ -41,7 +41,7 @@ extension AccessEvent {
         case .tokenAdded(let name, _, let role, let until, let by, let reason):
             "token \(name) added by \(by), may \(role.rawValue) until \(until.text): \(reason)"
         case .tokenRemoved(let name, let by, let reason): "token \(name) removed by \(by): \(reason)"
-        case .orderTaken(let key, _): "that order of \(key.by) had the key \(key.text)"
+        case .orderTaken(let key, _): "that request of \(key.by) had the key \(key.text)"
         }
     }
 }

@@ -53,7 +53,7 @@ extension IncidentEvent {
         case .escalated(let id, _, let channels):
             "incident \(id) escalated to \(channels.map(\.rawValue).joined(separator: ", "))"
         case .announced(let id, _, let channel, let text, _):
-            "incident \(id): customers are told on \(channel): \(text)"
+            "incident \(id): customers are notified on \(channel): \(text)"
         case .resolved(let id, let by, let reason): "incident \(id) resolved\(by.byline): \(reason)"
         }
     }
@@ -159,8 +159,8 @@ extension FollowUpEvent {
         case .done(let action, let by, let reason): "action \(action) is done, says \(by): \(reason)"
         case .reviewed(let application, let version, let by, let reason):
             "plan of \(application) version \(version) reviewed by \(by): \(reason)"
-        case .reminded(.action(let action)): "people were reminded of action \(action)"
-        case .reminded(.review(let application)): "people were reminded to review the plan of \(application)"
+        case .reminded(.action(let action)): "operators were reminded of action \(action)"
+        case .reminded(.review(let application)): "operators were reminded to review the plan of \(application)"
         case .equipped(let application, let equipment):
             "hosts of \(application) have \(equipment.isEmpty ? "no databases or services" : equipment.joined(separator: ", "))"
         }

@@ -65,7 +65,12 @@ package struct Metrics: Sendable {
 extension Metrics {
     package mutating func add(certificate: String, endingAt end: Timestamp?) {
         let seconds = end.map { Double($0.milliseconds / 1000) }
-        gauge("certificate_expiry_timestamp_seconds", "When a certificate ends.", ["certificate": certificate], seconds)
+        gauge(
+            "certificate_expiry_timestamp_seconds",
+            "When a certificate expires.",
+            ["certificate": certificate],
+            seconds
+        )
     }
 
     package mutating func add(_ resources: [HostResource]) {
@@ -73,11 +78,11 @@ extension Metrics {
             let labels: Labels = ["supply": resource.subject]
             gauge(
                 "supply_left_ratio",
-                "What is left of a disk, connections or a slot's log.",
+                "Remaining capacity of a disk, of connections, or of a slot's WAL.",
                 labels,
                 resource.percentLeft / 100
             )
-            gauge("supply_enough_ratio", "Below this it runs out.", labels, resource.enough / 100)
+            gauge("supply_enough_ratio", "Below this ratio it counts as running low.", labels, resource.enough / 100)
         }
     }
 }

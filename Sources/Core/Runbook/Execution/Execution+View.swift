@@ -59,8 +59,8 @@ extension Execution {
     /// One line for each step that is waited for, or that needs an operator.
     private func waitingFor(at now: Moment) -> [String] {
         guard ending == nil else { return [] }
-        guard isLive || !isMoving else { return ["a controller to go on with it"] }
-        guard !state.isPrepared else { return ["the gates to be looked at again"] }
+        guard isLive || !isMoving else { return ["a controller to resume it"] }
+        guard !state.isPrepared else { return ["the gates to be checked again"] }
         if let refusedWrites, state.hasDoneEveryStep {
             return ["writes to work in \(state.header.target): \(refusedWrites)"]
         }
@@ -71,7 +71,7 @@ extension Execution {
             guard needsPerson(progress) else { return nil }
             let verb = state.mayTryAgain(isCompensation: progress.isBeingUndone) ? "retry" : "skip"
             let place = state.header.preparing == nil ? "" : ", and \(state.header.source) stays active"
-            return "a person: \(progress.step.id) \(choiceText(of: progress))\(place); "
+            return "an operator: \(progress.step.id) \(choiceText(of: progress))\(place); "
                 + "holdfast executions \(verb) \(id) \(progress.step.id) --reason …"
                 + (verb == "retry" ? "; or skip it, or abort \(id)" : "; or abort \(id)")
                 + (state.header.isMove && state.header.preparing == nil ? " (that does not go back)" : "")

@@ -122,7 +122,7 @@ extension Watch {
 
     fileprivate var reasonOfDoubt: String {
         switch doubt {
-        case .interrupted, nil: "the controller that ordered it is gone"
+        case .interrupted, nil: "the controller that started it is gone"
         case .answerLost(let reason): "its answer was lost (\(reason))"
         case .tookTooLong: "it took longer than \(order.timeout.text)"
         case .stopped: "it was told to stop and did not answer"
@@ -240,7 +240,7 @@ extension ExecutionPass {
             return .init(step: step, needsPerson: waits, text: text, mayTryAgain: waits)
         case .inDoubt(let reason):
             let waits = !state.isAborting && !state.endsWhenHalted
-            let consequence = waits ? "look at it, then \(choices(isCompensation))" : "look at it"
+            let consequence = waits ? "inspect it, then \(choices(isCompensation))" : "inspect it"
             let text = "\(what) is in doubt: \(reason); \(consequence)"
             let mayTryAgain = waits && state.mayTryAgain(isCompensation: isCompensation)
             return .init(step: step, needsPerson: waits, text: text, mayTryAgain: mayTryAgain)

@@ -94,13 +94,13 @@ struct BackupInventory: Hashable, Sendable {
 
     private var hint: String {
         guard let log else { return "" }
-        if let gap = log.gap { return "; the archived log lacks \(gap)" }
-        return log.reaches == nil ? "; no archived log follows the newest backup" : ""
+        if let gap = log.gap { return "; the WAL archive lacks \(gap)" }
+        return log.reaches == nil ? "; no archived WAL follows the newest backup" : ""
     }
 
     private func depthComplaint(_ limits: BackupLimits, at now: Timestamp) -> String? {
         guard let limit = limits.depth else { return nil }
-        let gap = log?.gap.map { ": the archived log lacks \($0)" } ?? ""
+        let gap = log?.gap.map { ": the WAL archive lacks \($0)" } ?? ""
         guard let depth = depth(at: now) else { return "no restore to an earlier time is possible\(gap)" }
         return depth < limit ? "restores reach back only \(depth.rough), not \(limit.text)\(gap)" : nil
     }

@@ -102,7 +102,7 @@ package struct BackupTest: Sendable {
             let source = try await store.fetch(backup, archive, into: scratch, for: definition.owner, print: print)
             let programs = ScratchPrograms(directory: scratch, user: definition.owner)
             try await RestoredCopy(programs: programs, definition: definition, print: print).make(of: source)
-            print("applying the log")
+            print("replaying the WAL")
             let postgres = ["\(definition.programs)/postgres", "-D", "data"]
             let server = ScratchServer(command: try programs.command(postgres))
             try await server.run { () async throws(PortError) in
@@ -126,7 +126,7 @@ package struct BackupTest: Sendable {
         if let missing = run.missing.map(archive.name) {
             throw PortError(
                 .rejected,
-                "the archived log lacks \(missing): a restore would lose everything from there on"
+                "the WAL archive lacks \(missing): a restore would lose everything from there on"
             )
         }
         return run.last.map { (archive.name(of: $0), archive.start(of: $0)) }
@@ -140,7 +140,7 @@ package struct BackupTest: Sendable {
         do throws(PostgresFailure) {
             let replay = try server.replay()
             if let last, let end = replay.end, end <= last.start {
-                let message = "the archived log can be read only up to \(end), but goes on to \(last.name)"
+                let message = "the WAL archive can be read only up to \(end), but goes on to \(last.name)"
                 return .failure(PortError(.rejected, message))
             }
             if !queries.isEmpty { try server.admitReader() }

@@ -102,9 +102,10 @@ package struct PostgresChecks: Sendable {
             return Observation(outcome: outcome, summary: mark + hindrance, took: took, figures: figures)
         }
         guard let lag else {
-            let summary = (["the standby cannot tell how far it is behind"] + [stop?.cause].compactMap(\.self)).joined(
-                separator: "; "
-            )
+            let summary = (["the standby cannot determine its replication lag"] + [stop?.cause].compactMap(\.self))
+                .joined(
+                    separator: "; "
+                )
             return Observation(outcome: .notRun, summary: summary, took: took, figures: position)
         }
         let isTooOld = check.duration("fail_above").map { lag.behind > $0 } ?? false
@@ -234,7 +235,7 @@ extension ReplicationState.Slot {
         let slot = (isLogical ? "logical slot " : "slot ") + name
         if isLost {
             return
-                "\(slot) has lost its log: its \(isLogical ? "reader has missed changes" : "standby needs a new copy")"
+                "\(slot) has lost its WAL: its \(isLogical ? "reader has missed changes" : "standby needs a new copy")"
         }
         return isActive ? nil : "\(slot) is idle and keeps \(retainedBytes) bytes"
     }

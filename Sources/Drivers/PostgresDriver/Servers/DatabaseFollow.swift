@@ -49,7 +49,7 @@ package struct DatabaseFollow: DatabaseWork {
             }
             guard follows else {
                 let message =
-                    "the source no longer has the log that this server needs: use postgres.rejoin, which copies everything"
+                    "the source no longer has the WAL that this server needs: use postgres.rejoin, which copies everything"
                 throw PortError(.rejected, message)
             }
         }

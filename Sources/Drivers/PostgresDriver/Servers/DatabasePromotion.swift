@@ -182,7 +182,7 @@ package struct DatabasePromotion: DatabaseWork {
         print("::output lsn=\(outcome.position)")
         if let address { print("::output address=\(address)") }
         let place = outcome.timeline.map { " on timeline \($0)" } ?? ""
-        print("takes writes\(place), log at \(outcome.position)")
+        print("takes writes\(place), WAL at \(outcome.position)")
     }
 }
 

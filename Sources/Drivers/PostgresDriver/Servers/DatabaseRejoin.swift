@@ -90,7 +90,7 @@ package struct DatabaseRejoin {
             do throws(PortError) { try await KeptRows(of: kept, beside: files).write() } catch {
                 throw PortError(
                     error.code,
-                    "it follows the source, and the old data are whole in \(kept.place), but their rows could not be written: "
+                    "it follows the source, and the old data are intact in \(kept.place), but their rows could not be written: "
                         + "\(error.message); to try again, run this again"
                 )
             }
@@ -134,10 +134,10 @@ package struct DatabaseRejoin {
         while try await !follows(primary) {
             guard method != .copy else {
                 let message =
-                    "the source removes its log before the copy is complete: raise its wal_keep_size, or use a replication slot"
+                    "the source removes its WAL before the copy is complete: raise its wal_keep_size, or use a replication slot"
                 throw PortError(.rejected, message)
             }
-            operation.print("the source no longer has the log that this server needs: copying everything instead")
+            operation.print("the source no longer has the WAL that this server needs: copying everything instead")
             try await files.saveOwnFiles()
             method = try await copy(primary)
         }
@@ -303,7 +303,7 @@ package struct DatabaseRejoin {
     ) async throws(PortError) -> DivergedTransactions {
         let fork = try await primary.fork(from: control.timeline)
         guard let commits = try await files.divergedCommits(after: fork, control) else {
-            return .unknown("this server's log after \(fork) is gone")
+            return .unknown("this server's WAL after \(fork) is gone")
         }
         return .known(commits, after: fork)
     }

@@ -87,7 +87,7 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
     private func report(_ end: LogPosition, _ timeline: Int?) {
         operation.print("::output lsn=\(end)")
         if let timeline { operation.print("::output timeline=\(timeline)") }
-        operation.print("is unfenced and takes writes, log at \(end)")
+        operation.print("is unfenced and takes writes, WAL at \(end)")
     }
 
     /// The condition throws where this is no longer allowed. It is checked again before each command to the server.
@@ -127,7 +127,8 @@ package struct DatabaseUnfence: DatabaseWork, Sendable {
             guard SystemTime().instant < deadline else {
                 throw PortError(
                     .rejected,
-                    "the other server does not follow this one: it may have been ordered to take writes" + Self.remedy
+                    "the other server does not follow this one: it may have been instructed to take writes"
+                        + Self.remedy
                 )
             }
             if pace.isDue { operation.print("waiting for the other server to follow this one") }

@@ -35,7 +35,7 @@ enum DivergedTransactions: Hashable {
         case .none: return "nothing exists only here"
         case .known(let commits, let fork):
             guard commits.count > 0 else { return "nothing was committed here after the source left at \(fork)" }
-            let bytes = commits.position.map { ", in \(fork.gap(to: $0)) bytes of log after \(fork)" } ?? ""
+            let bytes = commits.position.map { ", in \(fork.gap(to: $0)) bytes of WAL after \(fork)" } ?? ""
             return Self.summary(of: commits) + bytes
         case .promoted(let commits, let fork):
             let own = commits.count > 0 ? Self.summary(of: commits) : "nothing was committed here since"

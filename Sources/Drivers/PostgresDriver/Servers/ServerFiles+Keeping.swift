@@ -86,7 +86,7 @@ extension ServerFiles {
         let control = [program("pg_ctl"), "-D", kept.place]
         return [
             (try? exists(kept.rows)) == true ? "the rows that only the old data have are in \(kept.rows), as SQL" : nil,
-            "the old data are whole in \(kept.place). To start them beside this server, only for reading:",
+            "the old data are intact in \(kept.place). To start them beside this server, only for reading:",
             line(control + start),
             "then read them, and stop them again:",
             line([program("psql"), "-h", aside]),

@@ -194,7 +194,7 @@ extension ServerFiles {
         // Beside a mount point is another disk.
         let isMounted = await programs.end(of: ["mountpoint", "-q", old]).0 == .exited(0)
         let place = try await freeDirectory(isMounted ? "\(old)/\(Self.innerWAL)" : old)
-        report("the log goes to \(place)")
+        report("the WAL goes to \(place)")
         return ["--waldir=\(place)"]
     }
 
@@ -272,7 +272,10 @@ extension ServerFiles {
             "\((disk.needed - disk.free).asSize) more for \(disk.place) (\(disk.needed.asSize) are needed, \(disk.free.asSize) free)"
         }
         guard !short.isEmpty else { return }
-        throw PortError(.rejected, "there is no room to replace the data: it takes \(short.joined(separator: "; "))")
+        throw PortError(
+            .rejected,
+            "there is not enough space to replace the data: it takes \(short.joined(separator: "; "))"
+        )
     }
 
     /// The size of PostgreSQL's own files in these parts of the data, wherever their links lead.

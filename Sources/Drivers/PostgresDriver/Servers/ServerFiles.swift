@@ -132,7 +132,7 @@ struct ServerFiles: Sendable {
         }
         guard !ServerProcesses(data: data).isEmpty else { return }
         report(
-            "the server has saved everything, and does not end: ending it; its archive lacks \(waiting) segments of its log"
+            "the server has saved everything, and does not end: ending it; its archive lacks \(waiting) WAL segments"
         )
         try await ServerProcesses(data: data).end()
     }
@@ -240,7 +240,7 @@ struct ServerFiles: Sendable {
     func exists(_ path: String) throws(PortError) -> Bool {
         guard access(path, F_OK) != 0 else { return true }
         guard errno == ENOENT || errno == ENOTDIR else {
-            throw PortError(.rejected, "\(path) cannot be looked at: \(errorText(errno))")
+            throw PortError(.rejected, "\(path) cannot be accessed: \(errorText(errno))")
         }
         return false
     }

@@ -4,11 +4,17 @@ extension Detection {
     static let keys = KeyTable(
         Detection(),
         .optional("report_every", \.reportEvery, .duration, "how often agents report"),
-        .optional("silence_after", \.silenceAfter, .duration, "an agent that is not heard for so long is missing"),
+        .optional("silence_after", \.silenceAfter, .duration, "an agent that is silent for this long is missing"),
         .optional("confirm", \.confirm, .duration, "how long the evidence of a failure must stand") { detection, _ in
             detection.recover = Detection(confirm: detection.confirm).recover
         },
-        .optional("recover", \.recover, .duration, "how long a region must then be well", default: "5 times `confirm`"),
+        .optional(
+            "recover",
+            \.recover,
+            .duration,
+            "how long a region must then be healthy",
+            default: "5 times `confirm`"
+        ),
         .optional("lease", \.leaseSection, .section(LeaseSection.keys), "how long regions may write after a grant"),
         .optional("cool_down", \.coolDown, .duration, "the time from one automatic failover to the next"),
         .optional("proposal_deadline", \.proposalDeadline, .duration, "how long a move may wait for votes"),
@@ -28,7 +34,7 @@ extension Detection {
                 "handover",
                 \.handOver,
                 .duration,
-                "how long the last leases of a controller last that is restarted by plan",
+                "how long the extended leases last that a controller issues at graceful shutdown",
                 default: Detection.defaultHandOver.text
             )
         )
@@ -58,7 +64,7 @@ extension CheckDefinition {
         ),
         .optional("down_after", \.downAfter, .wholeNumber, "so many failures in a row make it down"),
         .optional("up_after", \.upAfter, .wholeNumber, "so many successes in a row make it up again"),
-        .optional("measures", \.measures, .choice, "what its figures tell besides")
+        .optional("measures", \.measures, .choice, "what else it measures")
     )
 
     private mutating func takeDefaultsOfItsKind() {

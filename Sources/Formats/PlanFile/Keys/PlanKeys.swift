@@ -13,12 +13,12 @@ extension Plan {
         .required("regions", \.regions, .named(PlannedRegion.keys, by: \.id), "where the application runs"),
         .optional("fencing", \.fencing, .fencing, "what keeps two regions from writing at once"),
         .optional("detection", \.detection, .section(Detection.keys), "the times by which regions are judged"),
-        .optional("checks", \.checks, .named(CheckDefinition.keys, by: \.id), "how regions are watched"),
+        .optional("checks", \.checks, .named(CheckDefinition.keys, by: \.id), "how regions are monitored"),
         .optional("dns", \.dns, .named(DNSGroup.keys, by: \.id), "records that move with the application"),
         .optional("scenarios", \.scenarios, .named(Scenario.keys, by: \.id), "what happens when"),
-        .optional("drills", \.drills, .named(Drill.keys, by: \.id), "which scenarios are tried regularly"),
-        .optional("communications", \.communications, .section(Communications.keys), "who is told"),
-        .optional("reviews", \.reviews, .duration, "how often people are reminded to review the plan, such as 90d"),
+        .optional("drills", \.drills, .named(Drill.keys, by: \.id), "which scenarios are tested regularly"),
+        .optional("communications", \.communications, .section(Communications.keys), "who is notified"),
+        .optional("reviews", \.reviews, .duration, "how often operators are reminded to review the plan, such as 90d"),
         later: ["escalation", "contacts"] + later
     )
 
@@ -76,7 +76,7 @@ extension Drill {
             "approval",
             \.approval,
             .flag,
-            "whether a person is asked first",
+            "whether an operator must approve it first",
             default: "`true` if it moves the application"
         ),
         namedFirst: ["every"]
@@ -102,13 +102,13 @@ extension Communications {
             "channels",
             \.channels,
             .named(Channel.keys, by: \.id),
-            "ways to tell people; each gets every page, unless it is for customers, one contact or the escalation"
+            "notification channels; each gets every page, unless it is for customers, one contact or the escalation"
         ),
         .optional(
             "updates",
             \.updates,
             .duration,
-            "how often people are told how an open incident stands, such as 15m"
+            "how often status updates on an open incident are sent, such as 15m"
         ),
         .optional(
             "updates_to",
@@ -200,7 +200,7 @@ extension Announcement {
         .required("text", \.text, .textOrFile, "what customers read while they are without the application"),
         .required("over", \.over, .textOrFile, "what they read when they have it again"),
         .optional("after", \.after, .duration, "how long they must have been without it"),
-        .optional("approval", \.needsApproval, .flag, "whether a person is asked before"),
+        .optional("approval", \.needsApproval, .flag, "whether an operator must approve it first"),
         .optional(
             "publish_after",
             \.publishAfter,

@@ -6,11 +6,13 @@ extension Scenario {
         // Requiring approval is the safe default.
         Scenario(id: "", when: Trigger(verdicts: []), mode: .approval, movesRegion: false, runbook: []),
         .optional("title", \.title, .text, "its heading in `holdfast plan render`"),
-        .optional("description", \.summary, .text, "what has gone wrong, as people notice it"),
-        .optional("when", \.when, .section(Trigger.keys), "what starts it, besides people and drills") { scenario, _ in
+        .optional("description", \.summary, .text, "what has gone wrong, as users notice it"),
+        .optional("when", \.when, .section(Trigger.keys), "what starts it, besides operators and drills") {
+            scenario,
+            _ in
             scenario.movesRegion = scenario.when.isLossOfRegion
         },
-        .optional("mode", \.mode, .choice, "whether it starts by itself or asks a person first"),
+        .optional("mode", \.mode, .choice, "whether it starts automatically or asks an operator first"),
         .optional(
             "failover",
             \.movesRegion,
@@ -80,7 +82,7 @@ extension Step {
         .required("uses", \.action.uses, .kind(), "the kind of step") { step, _ in step.takeTimeoutOfItsKind() },
         .parameters(\.action.with, of: \.action.uses),
         .optional("needs", \.needs, .list(of: .name), "the steps that must have ended before"),
-        .optional("if", \.condition, .text, "a condition; if it does not hold, the step is passed over"),
+        .optional("if", \.condition, .text, "a condition; if it does not hold, the step is skipped"),
         .optional("timeout", \.timeout, .duration, "how long one try may take"),
         .optional("retry", \.retry, .section(RetryPolicy.keys), "how often it is tried"),
         .optional("on_failure", \.onFailure, .choice, "what a failure does to the rest of the runbook"),

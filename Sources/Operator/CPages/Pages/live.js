@@ -99,7 +99,7 @@ function showAge() {
   if (gone.hidden) return
   gone.querySelector('.age').textContent = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m`
   gone.querySelector('time').textContent = `${new Date(newsAt).toISOString().slice(11, 19)}Z`
-  document.title = 'No news – Holdfast'
+  document.title = 'No updates – Holdfast'
   switchOff()
 }
 

@@ -61,7 +61,7 @@ package struct CommandFailure: Error, Hashable, Sendable, CustomStringConvertibl
     )
 
     /// The user interrupted the command.
-    static let interrupted = CommandFailure(.failed, "stopped; orders that were sent go on, see holdfast status")
+    static let interrupted = CommandFailure(.failed, "stopped; commands that were sent continue, see holdfast status")
 }
 
 extension CommandFailure {

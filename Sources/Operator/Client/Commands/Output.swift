@@ -10,7 +10,7 @@ package struct OutputOptions: ParsableArguments {
         case json
     }
 
-    @Option(help: "The format: text for people, json for programs.")
+    @Option(help: "The format: text for humans, json for programs.")
     package var output = Format.text
 
     package init() {}

@@ -119,7 +119,7 @@ struct ApplicationPage {
         }
         let freeze = application.freeze == nil ? ("Freeze", "freeze") : ("End the freeze", "unfreeze")
         return """
-            <section class="side" id="side"><h2>People and orders</h2><ul class="plain">\
+            <section class="side" id="side"><h2>On-call and operator actions</h2><ul class="plain">\
             \(maybe: application.onCall.map { "<li>On call: \(text: $0)</li>" })\(each: rows)\(maybe: last)\
             <li>\(view.link("Plan", to: view.places.place(of: .plans, id))) · \
             \(view.link("Objectives", to: view.places.place(of: .objectives, id)))</li><li>\(view.confirmationLink(freeze.0, "\(freeze.1) \(id)", isButton: false))</li></ul></section>
@@ -140,7 +140,7 @@ struct ApplicationPage {
 
     private func wrong(_ briefing: Briefing) -> HTML {
         let lines =
-            briefing.wrong + (status.channelTrouble ?? []).map { "the last message did not get through on \($0)" }
+            briefing.wrong + (status.channelTrouble ?? []).map { "the last notification was not delivered on \($0)" }
         let section: HTML = #"<section id="wrong"><h2>What is wrong</h2>\#(HTML.list(lines))</section>"#
         return "\(section, if: lines.count > min(1, briefing.wrong.count))"
     }

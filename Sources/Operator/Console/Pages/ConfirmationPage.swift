@@ -50,7 +50,7 @@ struct ConfirmationPage {
             let freeze = id == nil ? status.freeze : status.applications.first { $0.application == id }?.freeze
             let count = id == nil ? status.applications.count : 1
             let (what, each) = count > 1 ? ("all \(count) applications", "each of them") : ("it", "it")
-            let then = "Holdfast may then move and repair \(each) by itself again, unless another freeze holds it."
+            let then = "Holdfast may then move and repair \(each) automatically again, unless another freeze holds it."
             return freeze.map { ["\($0.by) has frozen \(what): \($0.reason)", then] } ?? []
         case _: return []
         }
@@ -82,11 +82,11 @@ struct ConfirmationPage {
         // Offer no overrides for a move that would still be denied.
         let acceptances = run.denials.map(Acceptance.init)
         let ways = (acceptances.contains(nil) ? [] : acceptances).compactMap(\.self).unique.map { one -> HTML in
-            let label = "Look again, accepting that \(one.meaning)"
+            let label = "Check again, accepting that \(one.meaning)"
             return "<li>\(view.confirmationLink(label, "\(action.text) \(one.option)", isButton: false))</li>"
         }
         let verdict =
-            !run.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it can go" : "it can go, but read this"
+            !run.denials.isEmpty ? "it is denied" : warnings.isEmpty ? "it is allowed" : "it is allowed, with warnings"
         return """
             <section class="answer" id="dry-run"><h2>Dry run: \(text: verdict)</h2>\
             <ul class="plain">\(each: lines + warnings + ways)</ul></section>

@@ -22,8 +22,8 @@ struct OverviewPage {
         }
         let groups = Dictionary(grouping: found, by: need)
         let sections: [(Briefing.Need, String, Mark)] = [
-            (.action, "Need you", .ask), (.patience, "Go on by themselves", .go),
-            (.repair, "Serve, but need a repair", .no),
+            (.action, "Need you", .ask), (.patience, "Recovering automatically", .go),
+            (.repair, "Serving, but in need of repair", .no),
         ]
         let main: HTML = """
             <section id="head"><h1 aria-live="polite">\(text: headline)</h1>\(lead)\(shares)</section>\

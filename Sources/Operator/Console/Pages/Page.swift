@@ -27,8 +27,8 @@ struct Page {
     func reply(_ status: Int, _ view: RenderContext) -> PageReply {
         let gone: HTML = """
             <p id="gone" class="alarm" role="alert" data-alarm="\(text: view.places.place(["alarm"]))" hidden>\
-            <b>No news for <span class="age" aria-hidden="true"></span>.</b> \
-            This is how it was at <time></time>. Nothing can be ordered here until <code>holdfast console</code> answers again: \
+            <b>No update for <span class="age" aria-hidden="true"></span>.</b> \
+            This is how it was at <time></time>. No command can be sent from here until <code>holdfast console</code> answers again: \
             does it still run, and do the controllers?</p>
             """
         let top: HTML = """
@@ -36,7 +36,7 @@ struct Page {
             <div id="top">\(bar(view))<div id="alarm" role="alert">\(maybe: alarm(view))</div>\
             <div role="status">\(maybe: view.submission.map(Self.outcome))</div></div>\(gone, if: isLive)
             """
-        let warning = view.polled.acceptsActions ? "" : view.polled.isStale ? "No news: " : "No quorum: "
+        let warning = view.polled.acceptsActions ? "" : view.polled.isStale ? "No updates: " : "No quorum: "
         return reply(status, view.places, top: top, warning: warning)
     }
 
@@ -79,7 +79,7 @@ struct Page {
 
     /// Always an absolute time, because a page without scripts does not update.
     private func age(_ view: RenderContext) -> HTML {
-        guard let status = view.polled.status else { return #"<p class="fresh bad">No news</p>"# }
+        guard let status = view.polled.status else { return #"<p class="fresh bad">No updates</p>"# }
         let style: HTML = !view.polled.acceptsActions ? "bad" : isLive ? "" : "soft"
         let who: HTML = #" <span class="soft who">· from \#(text: status.controller)</span>"#
         return #"<p class="fresh \#(style)"><time>\#(text: view.times.clock(status.at))</time>\#(who)</p>"#
@@ -96,14 +96,14 @@ struct Page {
             let lasting: HTML = #"<span aria-hidden="true"> for \#(text: TimeText.short(polled.age))</span>"#
             return """
                 <div class="alarm" id="stale"><b>No controller has answered\(lasting, if: polled.status != nil).</b>\(maybe: since) \
-                If most controllers are down, the fences close within seconds, and nothing moves. If your own network is well, \
+                If most controllers are down, the fences close within seconds, and nothing moves. If your own network is working, \
                 run <code>systemctl start holdfast-controller</code> on their hosts.\(Self.why(polled.failures))</div>
                 """
         }
         let since = status.outage.map { " since \(view.times.clock($0.since))" } ?? ""
         return """
             <div class="alarm" id="alone"><b>No decisions are possible\(text: since).</b> \
-            Nothing moves, and nothing can be ordered, until most controllers and their store answer. To see which are there: \
+            Nothing moves, and no command is accepted, until most controllers and their store answer. To see which are there: \
             <code>holdfast controllers</code>\(Self.why([status.outage?.reason ?? "no controller leads"]))</div>
             """
     }
@@ -116,7 +116,7 @@ struct Page {
     private static func outcome(_ submission: ActionDispatcher.Submission) -> HTML {
         let line: HTML = "<code>\(text: submission.action.line)</code>"
         return switch submission.outcome {
-        case .pending: #"<p class="said taken">\#(Mark.go.html()) <b>On its way:</b> \#(line)</p>"#
+        case .pending: #"<p class="said taken">\#(Mark.go.html()) <b>In progress:</b> \#(line)</p>"#
         case .done(let message, let time):
             #"<p class="said taken">\#(Mark.ok.html()) <b>Done at \#(text: TimeText(now: time).clock(time)):</b> \#(message.isEmpty ? line : "\(text: message)")</p>"#
         case .failed(let message), .withheld(let message):
@@ -129,7 +129,7 @@ extension Page {
     static func signIn(_ places: ConsolePaths, _ complaint: String? = nil) -> Page {
         let main: HTML = """
             <h1>Sign in</h1>\(maybe: complaint.map { #"<p class="bad">\#(text: $0)</p>"# })
-            <p>Each address lets one browser in. Press Enter where <code>holdfast console</code> runs to get another.</p>
+            <p>Each URL is a single-use sign-in link. Press Enter where <code>holdfast console</code> runs to get another.</p>
             <form id="sign-in" method="post" action="\(text: places.place(["sign-in"]))">
             <label>The address that it has printed<input name="code" autocomplete="off" required></label><button>Sign in</button></form>
             """

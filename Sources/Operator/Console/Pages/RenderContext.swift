@@ -71,6 +71,6 @@ struct RenderContext: Sendable {
 
     /// Explains why the buttons are disabled.
     var off: HTML {
-        "\(#"<p class="off">No order can be taken right now: see above.</p>"#, if: !polled.acceptsActions)"
+        "\(#"<p class="off">No command can be accepted right now: see above.</p>"#, if: !polled.acceptsActions)"
     }
 }

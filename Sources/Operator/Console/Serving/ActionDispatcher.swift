@@ -69,11 +69,11 @@ actor ActionDispatcher {
     private func objection(to action: ConsoleAction, seen: ConfirmedCost) async throws(CommandFailure) -> String? {
         if let move = action.move { return seen.objection(to: ConfirmedCost(try await cluster.dryRun(move))) }
         guard let status = try? await cluster.ask(.status) else {
-            return "The controllers cannot tell now what it would cost"
+            return "The controllers cannot estimate its cost right now"
         }
         let choices = action.choices(in: status).map(\.choice)
         return choices.isEmpty
-            ? "Things have changed, and this is no longer asked" : seen.objection(to: ConfirmedCost(choices))
+            ? "The state has changed, and this choice is no longer offered" : seen.objection(to: ConfirmedCost(choices))
     }
 
     private static let mostKept = 1000

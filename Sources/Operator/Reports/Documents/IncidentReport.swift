@@ -46,7 +46,7 @@ package struct IncidentReport {
                     .text(
                         "\(history.application) was recovered in \(recovery.target) after \(recovery.took.roundedText)"
                     ),
-                    .text("\(objective ?? ""). The first bad sign was at \(recovery.began)."),
+                    .text("\(objective ?? ""). The first symptom was at \(recovery.began)."),
                 ]
             }
         }

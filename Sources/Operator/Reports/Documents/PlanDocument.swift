@@ -108,7 +108,7 @@ package struct PlanDocument {
             return [
                 [.text(check.id.rawValue)], Self.meaning(check.uses.name, check.uses.kind?.entry, check.with),
                 [.text(places.joined(separator: ", "))], [.text(check.every.text)],
-                [.text(check.isCritical ? "the region counts as failing" : "people are told")],
+                [.text(check.isCritical ? "the region counts as failing" : "operators are notified")],
             ]
         }
         return [.table(["Check", "What it does", "Run by", "Every", "If it fails"], rows: rows)]
@@ -176,7 +176,7 @@ package struct PlanDocument {
         }
         let table = Document.Block.table(["Drill", "Runs", "When", "What it changes", "Last run"], rows: rows)
         let reviews = plan.reviews.map {
-            [Document.Block.paragraph([.text("Every \($0.text), people are reminded to review this plan.")])]
+            [Document.Block.paragraph([.text("Every \($0.text), operators are reminded to review this plan.")])]
         }
         return [.heading(2, "Testing and maintenance"), rows.isEmpty ? .paragraph(["The plan has no drills."]) : table]
             + (reviews ?? [])

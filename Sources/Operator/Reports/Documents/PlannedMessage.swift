@@ -16,7 +16,7 @@ package struct PlannedMessage: Encodable {
         if !staff.isEmpty {
             timed.append((.zero, PlannedMessage(after: "at once", to: everyone, text: "a page")))
             if let pause = communications.updates {
-                let text = "how it stands, until it is over"
+                let text = "status updates, until it is over"
                 let readers = communications.updatesTo?.map(\.rawValue).joined(separator: ", ") ?? everyone
                 timed.append((pause, PlannedMessage(after: "every \(pause.text)", to: readers, text: text)))
             }
@@ -30,7 +30,7 @@ package struct PlannedMessage: Encodable {
         }
         for announcement in communications.announcements {
             let limit = announcement.publishAfter.map { "; without an answer it is published after \($0.text)" } ?? ""
-            let asked = announcement.needsApproval ? " (a person is asked before\(limit))" : ""
+            let asked = announcement.needsApproval ? " (an operator is asked first\(limit))" : ""
             let text = announcement.words(about: plan.application, isOver: false, downtime: announcement.after) + asked
             let after = announcement.after == .zero ? "at once" : announcement.after.text
             let to = "customers, by \(announcement.channel)"

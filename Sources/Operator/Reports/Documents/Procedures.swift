@@ -25,12 +25,12 @@ struct Procedures {
                 "holdfast executions skip \(name)-1 STEP \(Self.reason)"
             ),
             (
-                "give a runbook up; nothing is undone, and in the middle of a move no region serves",
+                "abort a runbook; nothing is undone, and in the middle of a move no region serves",
                 "holdfast executions abort \(name)-1 \(Self.reason)"
             ),
             ("tell the others what you know", "holdfast incidents note INC-1 \"…\""),
             ("keep Holdfast from starting anything", "holdfast freeze \(name) \(Self.reason)"),
-            ("let it again", "holdfast unfreeze \(name) \(Self.reason)"),
+            ("end the freeze", "holdfast unfreeze \(name) \(Self.reason)"),
         ]
         return [
             .heading(2, "When you are paged"),
@@ -59,7 +59,7 @@ struct Procedures {
             ],
             [.text("Invite people to the post-mortem\(due): "), .code("holdfast report INC-1 --invitation"), "."],
             [
-                "Note each measure that you agree on: ",
+                "Record each action item that you agree on: ",
                 .code("holdfast actions add \"…\" --incident INC-1 --owner NAME --due 14d"), ".",
             ],
             ["Update this plan, apply it, and say so: ", .code("holdfast plan review \(name) \(Self.reason)"), "."],
@@ -82,7 +82,7 @@ struct Procedures {
         }
         let adoptions = plan.dns.filter(\.isSteered).map { group -> Document.Prose in
             [
-                "So that customers do not come home too early: ",
+                "So that clients do not return to the home region too early: ",
                 .code("holdfast dns adopt \(name) \(group.id) \(Self.reason)"), ". Do that again when you are back.",
             ]
         }
@@ -95,9 +95,9 @@ struct Procedures {
                 ],
             ]
         return [
-            .heading(3, "The way home"),
+            .heading(3, "Failback"),
             .paragraph([
-                "Holdfast never moves back by itself, and until then there may be no standby. A region that returns stays fenced."
+                "Holdfast never fails back automatically, and until then there may be no standby. A region that returns stays fenced."
             ]),
             .list(rejoins + rest),
         ]
@@ -109,7 +109,7 @@ struct Procedures {
             " on its host. If that fails, do the steps of the column \"By hand\" from top to bottom; ",
             .code("holdfast-agent"), " needs no controller.",
         ]
-        let heading = Document.Block.heading(2, "When Holdfast is not there")
+        let heading = Document.Block.heading(2, "When Holdfast is unavailable")
         guard moves else { return [heading, .paragraph(start)] }
         let isLeased = plan.fencing == .lease
         let stop: Document.Prose = [
@@ -132,7 +132,7 @@ struct Procedures {
             .code("holdfast-agent fence remove \(name) --owner-dsn-file owner.dsn"), ".",
         ]
         let end: Document.Prose = [
-            "Afterwards do not simply start the controllers: they would lead customers back. Restore them with ",
+            "Afterwards do not simply start the controllers: they would route customers back. Restore them with ",
             .code("holdfast restore"), " and ",
             .code("holdfast declare"), ", as ", .code("/usr/share/doc/holdfast/guide/disaster.md"), " says.",
         ]

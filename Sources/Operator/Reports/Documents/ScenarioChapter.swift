@@ -37,7 +37,9 @@ struct ScenarioChapter {
             : "the check \(checks) is down"
         let grace = trigger.restartGrace.map { " (for \($0.text) if all its agents still report)" } ?? ""
         let when = "When \(cause)\(trigger.standing.map { " for \($0.text)" } ?? "")\(grace)"
-        guard scenario.mode == .approval else { return [.text("\(when), Holdfast pages you and starts it by itself.")] }
+        guard scenario.mode == .approval else {
+            return [.text("\(when), Holdfast pages you and starts it automatically.")]
+        }
         return [
             .text("\(when), Holdfast pages you with a question. Read it in "), .code("holdfast status"),
             ", and answer with its number: ",
@@ -48,7 +50,7 @@ struct ScenarioChapter {
     private var manualStart: Document.Prose? {
         guard let (command, hasDryRun) = command else { return nil }
         return ["To start it yourself: ", .code("\(command) --reason \"…\""), "."]
-            + (hasDryRun ? [" Add ", .code("--dry-run"), " to look first."] : [])
+            + (hasDryRun ? [" Add ", .code("--dry-run"), " to preview it."] : [])
     }
 
     /// `nil` where no command runs these steps.

@@ -14,7 +14,7 @@ extension Plan {
                 let suggestion = thing.name.suggestion(among: agent.names(of: thing.noun))
                 let remedy = suggestion ?? "add it there if its agents are to use it"
                 let what = "\(thing.noun.rawValue) \(thing.name)"
-                let message = "\(file) has no \(what), and gets no rights for it; \(remedy)"
+                let message = "\(file) has no \(what), and gets no permissions for it; \(remedy)"
                 return Finding(.warning, "no-rights", at: path, message)
             }
         }

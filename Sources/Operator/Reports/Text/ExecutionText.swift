@@ -83,7 +83,7 @@ package enum ExecutionText {
     private static func openState(of execution: ExecutionView) -> StyledText {
         switch execution.state {
         case .running: StyledText("running", .accent)
-        case .waitingForPerson: StyledText("waiting for a person", .warning)
+        case .waitingForPerson: StyledText("waiting for an operator", .warning)
         case .compensating: StyledText("being undone", .warning)
         case .aborting: StyledText("being aborted", .warning)
         case .ended: StyledText("ended")
@@ -132,7 +132,7 @@ extension StepView.State {
         switch self {
         case .waiting: StyledText("waiting", .faint)
         case .running: StyledText("running", .accent)
-        case .betweenTries: StyledText("waiting for the next try", .warning)
+        case .betweenTries: StyledText("waiting for the next attempt", .warning)
         case .succeeded: StyledText("succeeded", .good)
         case .failed: StyledText("failed", .bad)
         case .inDoubt: StyledText("in doubt", .bad)

@@ -49,7 +49,7 @@ package enum ObjectivesText {
     package static func recovery(_ view: RecoveryView?, within limit: Duration?) -> StyledText {
         guard let view else { return StyledText("no upper bound", .warning) }
         let most = StyledText("at most \(view.longest.text)", view.ink(within: limit))
-        let operatorTime = StyledText(view.waitsForPeople ? ", plus the time that people take" : "")
+        let operatorTime = StyledText(view.waitsForPeople ? ", plus operator response time" : "")
         guard view.steps.contains(where: \.isMeasured) else {
             return most + operatorTime + excess(view.ink(within: limit))
         }

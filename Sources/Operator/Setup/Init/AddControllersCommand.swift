@@ -8,7 +8,7 @@ import OperatorAPI
 struct AddControllersCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "add-controllers",
-        abstract: "Makes three controllers of a single one, while customers are served.",
+        abstract: "Expands a single controller to three, without downtime.",
         discussion: """
             It works by ssh as root, without a password, on the hosts of all controllers and agents. Install the package \
             holdfast-controller on the two new hosts first. It sets up etcd, moves the store there, restarts the controller \
@@ -83,7 +83,7 @@ private struct ClusterExpansion {
         guard Set(places.map(\.region) + [region]).count == 3 else {
             throw CommandFailure(
                 .usage,
-                "name two regions other than \(region): one region must not take two controllers with it"
+                "name two regions other than \(region): the loss of one region must not stop two controllers"
             )
         }
         let ids = ["c1", "c2", "c3"].map { ControllerID($0) }.filter { $0 != members[0].id }
@@ -113,7 +113,7 @@ private struct ClusterExpansion {
     }
 
     func run(reason: String, report: (String) -> Void) async throws(CommandFailure) {
-        report("looking at the hosts")
+        report("checking the hosts")
         let own = try await ownSettings()
         let files = try await sharedFiles()
         try await tryHosts()
@@ -298,7 +298,7 @@ private struct ClusterExpansion {
         // A controller that has just been restarted does not answer at once.
         while (try? await condition()) != true {
             guard environment.time.now.instant < end else {
-                throw CommandFailure(.failed, "waited in vain for \(what)")
+                throw CommandFailure(.failed, "timed out waiting for \(what)")
             }
             try await environment.wait(.milliseconds(500))
         }

@@ -10,7 +10,7 @@ import Runbook
 struct CheckCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Says how far the set-up of holdfast init is, and which command comes next.",
+        abstract: "Shows the progress of the set-up after holdfast init, and which command comes next.",
         discussion: """
             It asks the controllers, and by ssh the hosts that these do not know yet. It changes nothing. It ends with exit \
             code 1 until the application is guarded and a failover would succeed.

@@ -58,7 +58,7 @@ struct RegionHosts: Hashable, Sendable {
         for name in names {
             let host = try HostAddress(name)
             guard !(others.flatMap(\.hosts) + hosts).contains(host) else {
-                throw CommandFailure(.usage, "\(host) is named twice: each agent needs a host of its own")
+                throw CommandFailure(.usage, "\(host) is named twice: each agent needs its own host")
             }
             hosts.append(host)
         }
@@ -110,7 +110,7 @@ struct WebPage: Hashable, Sendable {
             throw CommandFailure(.usage, "write PORT or PORT/PATH, such as 8080/health")
         }
         guard !closed.contains(port) else {
-            let reason = "a fence closes it in the standby, which would never be well, and no failover would succeed"
+            let reason = "a fence closes it in the standby, which would never be healthy, and no failover would succeed"
             let advice = "have the checks ask another port, such as 8080/health"
             throw CommandFailure(.usage, "port \(port) is among those for writes: \(reason); \(advice)")
         }

@@ -139,7 +139,7 @@ struct FirstPlan {
     private static func scenario(_ outline: ClusterOutline) throws(CommandFailure) -> String {
         let mode =
             outline.isAutomatic
-            ? "automatic                      # `approval` asks a person first"
+            ? "automatic                      # `approval` asks an operator first"
             : "approval                       # automatic needs a witness, and two agents in every region"
         let grace = outline.startup.time.map { ", restart_grace: \($0.text)" } ?? ""
         let failure = """
@@ -209,6 +209,6 @@ struct FirstPlan {
     private static func channels(_ outline: ClusterOutline) throws(CommandFailure) -> String {
         let webhook = AlertWebhook(url: outline.alerts ?? "https://alerts.example.com/holdfast")
         let section = "communications: {channels: {on-call: {uses: webhook, with: {\(try webhook.parameter)}}}}\n"
-        return outline.alerts == nil ? "# Who is told, by a POST to this URL:\n# \(section)" : section
+        return outline.alerts == nil ? "# Who is notified, by a POST to this URL:\n# \(section)" : section
     }
 }

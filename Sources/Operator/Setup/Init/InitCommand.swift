@@ -6,7 +6,7 @@ import Domain
 struct InitCommand: RunnableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
-        abstract: "Sets up a cluster: its authority, a bundle for each host, your certificate and a first plan.",
+        abstract: "Sets up a cluster: its CA, a bundle for each host, your certificate and a first plan.",
         discussion: """
             On a terminal it asks for what you leave out. With the cluster's name, --active and --standby it asks nothing:
 
@@ -145,7 +145,7 @@ struct InitOptions: ParsableArguments {
     )
     var postgres: String?
 
-    @Option(help: ArgumentHelp("The page that shows that a region is well; by default 80/.", valueName: "port/path"))
+    @Option(help: ArgumentHelp("The page that shows that a region is healthy; by default 80/.", valueName: "port/path"))
     var web: String?
 
     @Flag(

@@ -233,7 +233,7 @@ private enum Questions {
     static let standby = Question(option: "--standby", text: "Region that takes over, likewise")
     static let witness = Question(
         option: "--witness",
-        text: "Region that only watches, likewise (none: a person approves each failover)"
+        text: "Region that only watches, likewise (none: an operator approves each failover)"
     )
     static func controllers(defaultAnswer: String) -> Question {
         Question(
@@ -260,7 +260,7 @@ private enum Questions {
     )
     static let web = Question(
         option: "--web",
-        text: "Web page that shows that a region is well (PORT/PATH)",
+        text: "Web page that shows that a region is healthy (PORT/PATH)",
         defaultAnswer: "80/"
     )
     static let needsDatabase = Question(

@@ -85,7 +85,7 @@ struct CredentialSearch {
         if let command = profile["credential_process"] { return .command(command, at: profile.place) }
         if let sign = Self.signsOfSignIn.first(where: { profile[$0] != nil }) {
             let remedy = "use one with keys, role_arn or credential_process"
-            throw failure("\(profile.place): the profile \(name) needs a person to sign in (\(sign)): \(remedy)")
+            throw failure("\(profile.place): the profile \(name) needs an interactive sign-in (\(sign)): \(remedy)")
         }
         return nil
     }
@@ -99,7 +99,7 @@ struct CredentialSearch {
     ) throws(AWSFailure) -> CredentialOrigin {
         let place = "\(profile.place): the profile \(name)"
         guard profile["mfa_serial"] == nil else {
-            throw failure("\(place) needs a person to type a code (mfa_serial): use a role without it")
+            throw failure("\(place) needs an interactive MFA code (mfa_serial): use a role without it")
         }
         var role = AssumedRole(arn: arn, service: tokenService(in: region, profile))
         role.sessionName = profile["role_session_name"] ?? role.sessionName

@@ -28,7 +28,7 @@ struct InstanceRole: Sendable {
         let roles = "meta-data/iam/security-credentials/"
         let role = String(decoding: try await ask(roles, .GET, proof), as: UTF8.self)
         guard let temporary = TemporaryCredentials(json: try await ask(roles + role, .GET, proof)) else {
-            throw AWSFailure("\(service) lends no credentials of the role \(role.prefix(100))")
+            throw AWSFailure("\(service) provides no credentials of the role \(role.prefix(100))")
         }
         return temporary
     }
@@ -85,7 +85,7 @@ struct ContainerService: Equatable, Sendable {
         let question = WebClient.Question(url: url, headers: headers, longestBody: WebClient.longestLoan)
         let answer = try await web.fetchBody(question, for: "credentials", of: url, within: .seconds(2))
         guard let temporary = TemporaryCredentials(json: answer) else {
-            throw AWSFailure("\(url) lends no credentials", isOurs: true)
+            throw AWSFailure("\(url) provides no credentials", isOurs: true)
         }
         return temporary
     }

@@ -91,7 +91,7 @@ struct TokenService: Hashable, Sendable {
     }
 
     private func failure(of role: AssumedRole, _ reason: String, isPassing: Bool) -> AWSFailure {
-        AWSFailure("\(origin) does not lend the role \(role.arn): \(reason)", isOurs: true, isPassing: isPassing)
+        AWSFailure("\(origin) does not grant the role \(role.arn): \(reason)", isOurs: true, isPassing: isPassing)
     }
 
     private static let timeout = Duration.seconds(5)

@@ -73,7 +73,7 @@ package enum DurableFile {
         // Space first: a disk that fills up in the middle would leave a part.
         guard fallocate(file, holdfast_keep_size, 0, bytes.count) == 0 || errno == EOPNOTSUPP else {
             defer { unlink(copy) }
-            throw failure("has no room on its disk", path)
+            throw failure("has no space on its disk", path)
         }
         // A single write, so that no reader sees the new beginning with the old end. Empty lines cover the rest of a
         // longer text.

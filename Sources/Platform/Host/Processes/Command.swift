@@ -41,7 +41,7 @@ package struct Command: Hashable, Sendable {
         let isMissing = files.allSatisfy { access($0, F_OK) != 0 && errno == ENOENT }
         guard isMissing else { return nil }
         let words = program.split(separator: " ").map { "\"\($0)\"" }
-        let remedy = words.count > 1 ? "; write each argument by itself: [\(words.joined(separator: ", "))]" : ""
+        let remedy = words.count > 1 ? "; write each argument separately: [\(words.joined(separator: ", "))]" : ""
         return "there is no program \(program)\(remedy)"
     }
 }

@@ -33,7 +33,7 @@ package enum HostView {
         defer { free(here) }
         // setns(2) leads to the root directory, and paths may be relative to this one.
         guard isAlone, let here, setns(mounts, holdfast_clone_newns) == 0, chdir(here) == 0 else {
-            let cause = "the agent has mounts of its own and cannot enter the host's: \(errorText(errno))"
+            let cause = "the agent has a private mount namespace and cannot enter the host's: \(errorText(errno))"
             throw PortError(.rejected, "\(cause); remove Private…, Protect… and Restrict… from its unit")
         }
     }

@@ -80,7 +80,7 @@ extension ConnectionLoop {
             defer { commands = Commands() }
             return (commands.waiting, commands.dropped)
         }
-        if dropped > 0 { logger.error("an event loop is stuck: orders dropped", metadata: ["count": "\(dropped)"]) }
+        if dropped > 0 { logger.error("an event loop is stuck: commands dropped", metadata: ["count": "\(dropped)"]) }
         var written: Set<ConnectionID> = []
         for command in waiting { carryOut(command, &written) }
         for id in written { connections.value[id]?.flush() }

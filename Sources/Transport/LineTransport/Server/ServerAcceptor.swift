@@ -142,7 +142,7 @@ final class RejectedConnections: Sendable {
         var metadata: Logger.Metadata = ["address": "\(address)", "reason": "\(reason)"]
         if let peer { metadata["peer"] = "\(peer)" }
         if unsaid > 0 { metadata["times_unsaid"] = "\(unsaid)" }
-        logger.warning("a peer was not let in", metadata: metadata)
+        logger.warning("a peer was rejected", metadata: metadata)
     }
 
     private static let pause = TimeAmount.minutes(10)

@@ -449,7 +449,7 @@ extension Refusal {
     static var revoked: Refusal { Refusal(.wrongIdentity, "the certificate is revoked; issue a new one") }
 
     static func expired(_ certificate: Certificate) -> Refusal {
-        Refusal(.wrongIdentity, "the certificate ended at \(certificate.notAfter); issue a new one")
+        Refusal(.wrongIdentity, "the certificate expired at \(certificate.notAfter); issue a new one")
     }
 }
 

@@ -25,7 +25,7 @@ press_q() {
 wait_for() {
     local end=$((SECONDS + 300))
     until "$@" >/dev/null 2>&1; do
-        [ "$SECONDS" -lt "$end" ] || { echo "waited in vain for: $*" >&2; return 1; }
+        [ "$SECONDS" -lt "$end" ] || { echo "timed out waiting for: $*" >&2; return 1; }
         sleep 0.5
     done
 }

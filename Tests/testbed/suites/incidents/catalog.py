@@ -17,7 +17,7 @@ def a_hook_fails_in_a_failover(incident: Incident) -> None:
     incident.cluster.add_hook("deploy", DEPLOY)
     incident.begin()
     incident.lose(incident.cluster.east)
-    incident.expect_page(CANNOT, "deploy needs a person", incident.away.known, "templates.tar", "skip: ")
+    incident.expect_page(CANNOT, "deploy needs an operator", incident.away.known, "templates.tar", "skip: ")
     incident.expect_status(CANNOT, incident.away.known, "templates.tar", command="holdfast executions retry")
     incident.away.write("/srv/templates.tar", "")
     incident.type_last_line()
@@ -28,7 +28,7 @@ def the_regions_cannot_see_each_other(incident: Incident) -> None:
     incident.begin()
     incident.cut_link()
     incident.expect_page(CAN, "gets no writes", "cannot reach each other", "does not answer")
-    incident.expect_status(CAN, "cannot reach each other", "transactions", "nothing happens by itself")
+    incident.expect_status(CAN, "cannot reach each other", "transactions", "nothing happens automatically")
     incident.type_last_line()
     incident.mend_link()
     incident.expect_well()
@@ -89,8 +89,8 @@ def the_dns_key_was_exchanged(incident: Incident) -> None:
 def only_the_database_is_dead(incident: Incident) -> None:
     incident.begin()
     incident.home.do(f"systemctl stop {incident.servers.unit}")
-    incident.expect_page(CANNOT, "db down", incident.home.known, f"systemctl start {incident.servers.unit}", "nothing happens by itself")
-    incident.expect_status(CANNOT, "db down", "nothing happens by itself", command="holdfast failover")
+    incident.expect_page(CANNOT, "db down", incident.home.known, f"systemctl start {incident.servers.unit}", "nothing happens automatically")
+    incident.expect_status(CANNOT, "db down", "nothing happens automatically", command="holdfast failover")
     incident.type_last_line()
     incident.expect_served(incident.away)
 
@@ -252,7 +252,7 @@ def a_failover_was_aborted(incident: Incident) -> None:
 def the_database_was_made_read_only(incident: Incident) -> None:
     incident.begin()
     incident.servers.sql(incident.home, "ALTER SYSTEM SET default_transaction_read_only = on; SELECT pg_reload_conf()")
-    incident.expect_page(CANNOT, "read-only", "nothing happens by itself")
+    incident.expect_page(CANNOT, "read-only", "nothing happens automatically")
     incident.expect_status(CANNOT, "read-only", "repair us-east-1")
     incident.servers.sql(incident.home, "ALTER SYSTEM RESET default_transaction_read_only; SELECT pg_reload_conf()")
     incident.expect_served(incident.home)

@@ -92,7 +92,7 @@ extension AdminRequests {
                 .joined(separator: "; ")
         }
         return lines.atMost(BriefingBuilder.mostLines)
-            + Briefing.Next("to see how each stands", "holdfast status").lines
+            + Briefing.Next("to see the status of each", "holdfast status").lines
     }
 
     /// Each of thousands of agents may have a line; the incident has all.

@@ -73,7 +73,7 @@ struct BriefingBuilder {
             return briefing
         }
         var briefing = make(.action, "the controllers were restored, and do not know where it is active", next: next)
-        briefing.waitsFor = "your decision: nothing happens by itself"
+        briefing.waitsFor = "your decision: nothing happens automatically"
         briefing.choices = state.plan.regions.filter { $0.role != .witness }.map {
             Briefing.Choice(
                 "\($0.id) has the newest data",
@@ -93,7 +93,7 @@ struct BriefingBuilder {
             at: 0
         )
         briefing.waitsFor =
-            "a person: restore the controllers if their store was set back, or drain an agent that is wrong"
+            "an operator: restore the controllers if their store was set back, or drain an agent that is wrong"
         return briefing
     }
 
@@ -121,7 +121,7 @@ struct BriefingBuilder {
         var briefing = make(.patience, "it is moving to \(proposal.target)", next: explanation(of: active))
         let end = TimeText(now: now.wall).relative(proposal.deadline)
         briefing.waitsFor =
-            "proof that \(active) takes no more writes. Then Holdfast moves it to \(proposal.target) by itself; it gives up \(end)"
+            "proof that \(active) takes no more writes. Then Holdfast moves it to \(proposal.target) automatically; it gives up \(end)"
         return briefing
     }
 
@@ -159,7 +159,7 @@ struct BriefingBuilder {
         let what = halt.isInDoubt ? "may or may not have been done" : "has failed"
         var briefing = make(.action, "the step \(step) of \(id) \(what)", next: next)
         briefing.wrong.insert("\(step) \(halt.isInDoubt ? "is in doubt" : "failed"): \(halt.reason)", at: 0)
-        briefing.waitsFor = "your decision: nothing happens by itself"
+        briefing.waitsFor = "your decision: nothing happens automatically"
         briefing.choices =
             (halt.mayTryAgain
                 ? [Briefing.Choice("retry", cost: "the step runs again, and the rest after it\(then)", command: retry)]
@@ -192,7 +192,7 @@ struct BriefingBuilder {
         briefing.wrong +=
             ["\(move.id) has ended early, \(view?.outcome?.rawValue ?? ""), for this reason: \(view?.reason ?? "")"]
             + failed
-        briefing.waitsFor = "a person to finish the move: nothing happens by itself"
+        briefing.waitsFor = "an operator to finish the move: nothing happens automatically"
         return briefing
     }
 
@@ -207,7 +207,7 @@ struct BriefingBuilder {
             let isBack = suspected.verdict == .healthy
             var briefing = make(
                 .patience,
-                "\(active) \(isBack ? "seems to be well again" : "may be in trouble")",
+                "\(active) \(isBack ? "seems to be healthy again" : "may be unhealthy")",
                 next: explanation(of: active)
             )
             briefing.waitsFor =
@@ -216,7 +216,7 @@ struct BriefingBuilder {
         }
         guard let verdict, verdict != .healthy, !monitoring.isBlind(at: now.instant) else { return withoutVerdict() }
         if !holds.isEmpty, holds.allSatisfy({ $0.gate == .simultaneousFailovers }) {
-            var briefing = make(.patience, "its failover waits for its turn", next: explanation(of: active))
+            var briefing = make(.patience, "its failover is queued", next: explanation(of: active))
             briefing.waitsFor = "other applications: \(holds.map(\.reason).joined(separator: "; "))"
             return briefing
         }
@@ -235,7 +235,7 @@ struct BriefingBuilder {
             var briefing = make(.patience, verdict.plainDescription(active), next: explanation(of: active))
             let delay = recovery.delay(of: scenario.when, on: active, of: application)
             let lasting = delay.map { " when this has lasted \($0.text)" } ?? ""
-            briefing.waitsFor = "the scenario \(scenario.id), which starts by itself\(lasting)"
+            briefing.waitsFor = "the scenario \(scenario.id), which starts automatically\(lasting)"
             return briefing
         }
         let isHeld = scenario != nil
@@ -248,7 +248,7 @@ struct BriefingBuilder {
         briefing.waitsFor =
             isHeld
             ? "the hold to end, or your decision"
-            : "your decision: nothing happens by itself, \(whyNothingHappens(on: verdict))"
+            : "your decision: nothing happens automatically, \(whyNothingHappens(on: verdict))"
         offerFailover(in: &briefing, isHeld: isHeld)
         return briefing
     }
@@ -264,12 +264,12 @@ struct BriefingBuilder {
         let isDatabase = ofAgent == nil && monitoring.refusalOfDatabases(to: application, in: active) != nil
         let summary =
             ofAgent != nil
-            ? "a host in \(active) may refuse writes, since its agent is away"
+            ? "a host in \(active) may refuse writes, since its agent is disconnected"
             : isDatabase ? "its database in \(active) takes no writes" : "something needs a repair"
         let next = ofAgent ?? firstIncident ?? .agents
         var briefing = make(.action, summary, next: next)
         briefing.wrong += incidentLines
-        briefing.waitsFor = "a repair: nothing happens by itself, since \(active) counts as healthy"
+        briefing.waitsFor = "a repair: nothing happens automatically, since \(active) counts as healthy"
         // No failover is offered back from a move that promoted nothing. And the database may just be starting: it must
         // be fenced, and operators should check first.
         if isDatabase, monitoring.writesStopped(of: state) != nil, state.plan.fencing == .lease {
@@ -292,7 +292,7 @@ struct BriefingBuilder {
                 hasJustMoved
                 ? "it has moved to \(active), and could not fail over again yet" : "it could not fail over if it had to"
             briefing = make(.repair, summary, next: remedy(among: readiness.obstacles) ?? ready)
-            briefing.waitsFor = readiness.target.flatMap(waitUntilHealthy) ?? "a repair: nothing happens by itself"
+            briefing.waitsFor = readiness.target.flatMap(waitUntilHealthy) ?? "a repair: nothing happens automatically"
         } else if !faults.isEmpty || !openIncidents.isEmpty {
             briefing = make(
                 .repair,
@@ -300,7 +300,7 @@ struct BriefingBuilder {
                 next: firstIncident ?? .agents
             )
             briefing.wrong += faults.isEmpty ? incidentLines : []
-            briefing.waitsFor = "a repair: nothing happens by itself"
+            briefing.waitsFor = "a repair: nothing happens automatically"
         } else {
             let summary = readiness.doubt == nil ? "all is well" : "it is not known yet whether it could fail over"
             return make(.nothing, summary, next: ready)
@@ -323,7 +323,7 @@ struct BriefingBuilder {
     }
 
     private var firstIncident: Briefing.Next? {
-        openIncidents.first.map { Briefing.Next("to see how \($0.id) stands", $0.subject.command(of: $0.id)) }
+        openIncidents.first.map { Briefing.Next("to see the status of \($0.id)", $0.subject.command(of: $0.id)) }
     }
 
     var outage: IncidentID? { openIncidents.first(where: \.subject.isLossOfService)?.id }

@@ -37,7 +37,7 @@ extension BriefingBuilder {
             // A failover by a scenario passes more gates than one by an operator.
             let movesThen = isHeld && recovery.moves.denials(of: state).map(\.gate) == [.freeze]
             going = unfreezing(movesThen ? "and let it move to \(target)" : "before anything can move")
-            if !movesThen { move = choice(ofMovingTo: target, after: "end the freeze, and look again; then you can ") }
+            if !movesThen { move = choice(ofMovingTo: target, after: "end the freeze, and check again; then you can ") }
         } else {
             let options =
                 (targets.count > 1 ? ["--to \(target)"] : []) + (gates.isEmpty ? [] : [acceptance(in: target)])
@@ -50,7 +50,7 @@ extension BriefingBuilder {
         // amount may be lost.
         if gates == [.dataLoss], recovery.loss(in: target, state) == nil {
             going = Briefing.Next(
-                "to see whether the standby tells how far it is behind",
+                "to see whether the standby reports its replication lag",
                 "holdfast objectives \(application)"
             )
         }
@@ -58,7 +58,7 @@ extension BriefingBuilder {
     }
 
     var waiting: Briefing.Choice {
-        Briefing.Choice("repair \(active), or wait for it", cost: "nothing is lost, and the trouble lasts until then")
+        Briefing.Choice("repair \(active), or wait for it", cost: "nothing is lost, and the incident lasts until then")
     }
 
     private func losesLess(_ rollback: Rollback, than standby: RegionID) -> Bool {
@@ -133,10 +133,10 @@ extension BriefingBuilder {
         case .scenario(let scenario, let target):
             let yes = target == active ? "\(scenario) runs in \(active)" : choice(ofMovingTo: target).text
             let loss = target == active ? nil : recovery.loss(in: target, state)?.loss
-            return (yes, "nothing is lost, and the trouble lasts until \(active) is repaired", loss)
+            return (yes, "nothing is lost, and the incident lasts until \(active) is repaired", loss)
         case .step(let execution, let step):
             guard execution != drill else { return nil }
-            let rest = service == .served ? "" : ", and the trouble lasts until a person decides otherwise"
+            let rest = service == .served ? "" : ", and the incident lasts until an operator decides otherwise"
             let loss = cluster.executions[execution].flatMap { self.loss(of: $0.state.header) }
             return (
                 "\(execution) goes on\(loss.map { "; the move \($0)" } ?? "")", "the step \(step) fails\(rest)", nil

@@ -103,7 +103,7 @@ extension GateInputs {
     /// An operator's command needs no approval and no cool-down. A drill's approval is configured in the drill itself.
     fileprivate var modeDenial: String? {
         guard cause.order == nil, mode == .approval, !isApproved else { return nil }
-        return "the plan asks for approval; people are asked when nothing else holds the move"
+        return "the plan asks for approval; operators are asked when nothing else holds the move"
     }
 
     fileprivate var coolDownDenial: String? {

@@ -112,7 +112,7 @@ extension Recovery {
 
     private func notes(about state: ApplicationState) -> [String] {
         let older = context.olderMember.map {
-            "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page tells what would stop a failover"
+            "controller \($0) is of an older version: until it is upgraded, pages are not escalated, and no page reports what would stop a failover"
         }
         return [older].compactMap { $0 } + delays(of: state)
             + alerting.hostProblems(of: state)
@@ -131,9 +131,9 @@ extension Recovery {
     private func delays(of state: ApplicationState) -> [String] {
         let command = state.failoverByHand
         guard let scenario = state.plan.scenarios.first(where: { $0.movesRegion && !$0.when.verdicts.isEmpty }) else {
-            return ["no scenario starts one by itself: \(command)"]
+            return ["no scenario starts one automatically: \(command)"]
         }
-        guard scenario.mode == .automatic else { return ["\(scenario.id) asks a person first, by its mode: approval"] }
+        guard scenario.mode == .automatic else { return ["\(scenario.id) asks an operator first (mode: approval)"] }
         guard let next = state.attempts.nextMayBegin(state.plan.detection), next > now.wall else { return [] }
         let region = state.assignment.region
         let verdict = monitoring.standingVerdict(on: region, of: state.plan.application)

@@ -81,7 +81,7 @@ struct CheckRule: LintRule {
         let remedy = most < AgentReport.mostChecks ? "upgrade the agents there" : "remove some checks"
         let message =
             "with those of other plans, an agent in \(region) has \(number) checks, but runs \(most): the applications "
-            + "whose names come last are not watched from there, and do not fail over by themselves; \(remedy)"
+            + "whose names come last are not watched from there, and do not fail over automatically; \(remedy)"
         return [Finding(.warning, .tooManyChecks, at: LintContext.checks, message)]
     }
 

@@ -84,7 +84,7 @@ struct DrillRule: LintRule {
                 obstacles(to: runbook).isEmpty && !runbook.scenario.changes.contains(where: \.staysForCustomers)
             guard !runbook.scenario.when.verdicts.isEmpty else {
                 let message =
-                    "only people start this scenario, with holdfast run; for checks to start it, write when: {verdict: …}"
+                    "only operators start this scenario, with holdfast run; for checks to start it, write when: {verdict: …}"
                 return Finding(.note, .neverStarts, at: runbook.path, message)
             }
             guard isHarmless else { return nil }

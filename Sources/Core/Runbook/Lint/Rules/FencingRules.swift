@@ -23,7 +23,7 @@ struct FencingRule: LintRule {
                 """
             return Finding(.note, .fencingCost, at: path, message)
         case .none:
-            let message = "nothing prevents two regions from writing at once, so only a person may start a failover"
+            let message = "nothing prevents two regions from writing at once, so only an operator may start a failover"
             return Finding(.warning, .fencingCost, at: path, message)
         }
     }

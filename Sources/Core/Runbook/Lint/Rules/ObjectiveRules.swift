@@ -33,7 +33,7 @@ struct ObjectiveRule: LintRule {
         guard longest > limit else { return nil }
         let message = """
             in the worst case the repair takes \(longest.rounded), longer than the maximum tolerable downtime of \(limit.text); \
-            shorten the steps' time-outs and tries, so that people hear of it in time
+            shorten the steps' time-outs and tries, so that operators are paged in time
             """
         return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
     }
@@ -85,7 +85,8 @@ struct ObjectiveRule: LintRule {
         let slow =
             rto(bound, runbook, plan.objectives) ?? rtoAfterPlannedStop(bound, runbook, plan.objectives)
             ?? shortApprovalTime(bound, runbook, plan.objectives)
-        let rest = bound.timeForPeople(by: plan.objectives).map { "; that leaves people \($0.text) of the RTO" } ?? ""
+        let rest =
+            bound.timeForPeople(by: plan.objectives).map { "; that leaves operators \($0.text) of the RTO" } ?? ""
         return [Finding(.note, .failoverBound, at: runbook.path, text(bound) + rest)] + [slow].compactMap { $0 }
     }
 
@@ -96,14 +97,14 @@ struct ObjectiveRule: LintRule {
             rest < min(.seconds(600), rto / 4)
         else { return nil }
         let message = """
-            in the worst case people have only \(rest.text) to answer within the RTO of \(rto.text); shorten the steps' time-outs and \
+            in the worst case operators have only \(rest.text) to answer within the RTO of \(rto.text); shorten the steps' time-outs and \
             tries, or write mode: automatic
             """
         return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
     }
 
     private func text(_ bound: RecoveryBound) -> String {
-        let approvalNote = bound.waitsForPeople ? " plus the time that people take" : ""
+        let approvalNote = bound.waitsForPeople ? " plus operator response time" : ""
         let failover = bound.failover
         let resolvers = bound.cached > .zero ? ", and resolvers use the old address for up to \(bound.cached.text)" : ""
         return """
@@ -125,7 +126,7 @@ struct ObjectiveRule: LintRule {
     ) -> Finding? {
         guard let rto = objectives.rto, bound.longestAfterPlannedStop > rto else { return nil }
         let message = """
-            a region that fails while a controller is away by plan may take \(bound.longestAfterPlannedStop.rounded), longer than \
+            a region that fails during a planned restart of a controller may take \(bound.longestAfterPlannedStop.rounded), longer than \
             the RTO of \(rto.text); shorten lease.handover, and end a restart of controllers within it
             """
         return Finding(.warning, .rtoAtRisk, at: runbook.path, message)
@@ -231,7 +232,7 @@ struct BackupRule: LintRule {
         let age = check.with.text("age_above").flatMap { Duration(text: $0) }
         guard let rpo = objectives.rpo, let age, age > rpo else { return [] }
         let message = """
-            a restore may lose \(age.text) without a warning, but the rpo is \(rpo.text); archive the log, or \
+            a restore may lose \(age.text) without a warning, but the rpo is \(rpo.text); archive the WAL, or \
             make backups more often and remove age_above
             """
         return [Finding(.warning, .backupAllowsLoss, at: path["with"]["age_above"], message)]

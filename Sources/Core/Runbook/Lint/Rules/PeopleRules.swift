@@ -43,7 +43,7 @@ struct CommunicationRule: LintRule {
         // Someone is on call.
         guard context.plan.communications.onCall == nil else { return [] }
         let message = """
-            \(channels.isEmpty ? "there is no channel for pages" : "a log alerts no one"), so people are not told of failovers and holds; \
+            \(channels.isEmpty ? "there is no channel for pages" : "a log alerts no one"), so operators are not notified of failovers and holds; \
             add a channel such as pagerduty, slack, email or webhook under communications.channels
             """
         return [Finding(.warning, .nobodyTold, at: PlanPath.root["communications"], message)]
@@ -61,7 +61,7 @@ struct CommunicationRule: LintRule {
         guard let region else { return [] }
         let names = pagers.map(\.id.rawValue).joined(separator: ", ")
         let message = """
-            if \(region.id) fails while the application is active there, the channels there (\(names)) fail too, and no one is told; add a \
+            if \(region.id) fails while the application is active there, the channels there (\(names)) fail too, and no one is notified; add a \
             channel outside the application's regions
             """
         return [Finding(.warning, .pagerFailsToo, at: PlanPath.root["communications"]["channels"], message)]
@@ -204,7 +204,7 @@ struct FileNameRule: LintRule {
             use.parameters.text("text").map { ($0, use.path["with"]["text"]) }
         }
         return (announcements + messages).filter { Self.isFileName($0.0) }.map { text, path in
-            let message = "people would read \"\(text)\"; for what is in that file write {file: \(text)}"
+            let message = "recipients would read \"\(text)\"; for what is in that file write {file: \(text)}"
             return Finding(.warning, .fileNameAsText, at: path, message)
         }
     }

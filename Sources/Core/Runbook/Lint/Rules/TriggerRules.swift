@@ -158,7 +158,7 @@ struct CoverageRule: LintRule {
         let path = PlanPath.root["scenarios"]
         return [Verdict.failed, .unreachable, .degraded].filter { !covered.contains($0) }.map { verdict in
             let severity: Finding.Severity = verdict == .failed ? .warning : .note
-            let message = "no scenario handles \(verdict.rawValue): people are paged and nothing else happens"
+            let message = "no scenario handles \(verdict.rawValue): on-call is paged and nothing else happens"
             return Finding(severity, .notCovered, at: path, message)
         }
     }

@@ -75,7 +75,7 @@ struct BucketWAL {
             }
             guard entries.count <= Self.mostSegments else {
                 let remedy = "make backups more often, or remove old ones"
-                throw AWSFailure("more than \(Self.mostSegments) segments of log since the oldest backup: \(remedy)")
+                throw AWSFailure("more than \(Self.mostSegments) WAL segments since the oldest backup: \(remedy)")
             }
             return isToEnd
         }

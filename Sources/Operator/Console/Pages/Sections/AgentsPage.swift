@@ -28,7 +28,7 @@ struct AgentsPage {
         let title =
             all == 0
             ? "No agent has connected yet"
-            : all == well ? "All \(all) agents are well" : "\(well) of \(all) agents are well"
+            : all == well ? "All \(all) agents are healthy" : "\(well) of \(all) agents are healthy"
         let main: HTML = """
             \(regions)\(checks, if: !census.checks.isEmpty)\
             <form id="find" class="find" role="search"><input type="search" name="find" value="\(text: filter.find ?? "")" data-keys="/" \

@@ -11,11 +11,11 @@ enum ConsoleSection: String, CaseIterable {
         switch self {
         case .readiness: "Would a failover succeed now?"
         case .objectives: "How much data and time would it cost, and how much may it?"
-        case .drills: "When was it last tried, and when is it tried next?"
-        case .agents: "Which hosts are not well?"
+        case .drills: "When was it last tested, and when is the next drill?"
+        case .agents: "Which hosts are unhealthy?"
         case .plans: "What does each plan say, and who has changed and reviewed it?"
         case .journal: "What was decided and done, and by whom?"
-        case .actions: "What was promised after incidents?"
+        case .actions: "Which post-incident action items are open?"
         }
     }
 

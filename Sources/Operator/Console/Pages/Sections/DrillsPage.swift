@@ -29,7 +29,7 @@ struct DrillsPage {
             return Page(section: "No plan has drills", "<p>Add <code>drills</code> to a plan, and apply it.</p>")
         }
         let title = drills.count(where: \.isOverdue).headline("drill", "overdue")
-        return Page(section: title, "\(calendar)<section><h2>The next first</h2>\(list)</section>")
+        return Page(section: title, "\(calendar)<section><h2>Next due first</h2>\(list)</section>")
     }
 
     private var list: HTML {

@@ -30,7 +30,7 @@ extension Page {
             return #"<a class="button" href="\#(text: place)">\#(text: label)</a>"#
         }
         let main: HTML = """
-            <section class="did" id="records"><p class="soft">The newest first. What people did is in bold.</p><ol>\(each: rows)</ol></section>\
+            <section class="did" id="records"><p class="soft">The newest first. Operator actions are in bold.</p><ol>\(each: rows)</ol></section>\
             <div class="acts">\(turn("Newer", to: last + most < end ? last + most : nil), if: last < end)\(turn("Older", to: before), if: before > 0)</div>
             """
         return Page(section: "Journal", main, isLive: chosen == nil)

@@ -16,7 +16,7 @@ extension Page {
             ]
         }
         let table = HTML.table(["Application", "Data lost", "Allowed (RPO)", "Recovery", "Allowed (RTO)"], rows)
-        return Page(section: "What a failover would cost now", "<p>A name leads to its last 14 days.</p>\(table)")
+        return Page(section: "What a failover would cost now", "<p>Select a name to see its last 14 days.</p>\(table)")
     }
 }
 
@@ -52,7 +52,7 @@ struct ObjectivesPage {
                 .map { "\(text: $0)" }
         }
         return """
-            <p>Too much for \(text: total(\.exceeded)), unknown for \(text: total(\.unknown)), watched for \(text: total(\.watched)).</p>\
+            <p>Above the objective for \(text: total(\.exceeded)), unknown for \(text: total(\.unknown)), monitored for \(text: total(\.watched)).</p>\
             \(Curve(points: points, limit: history.objectives.rpo, isDaily: true).html("The worst of each day"))\
             <p class="soft">The worst of each day. Hatched: unknown for a while.</p>\
             <details><summary>Figures</summary>\(HTML.table(["Day", "Worst", "Too much", "Unknown", "Watched"], rows))</details>
@@ -71,7 +71,7 @@ struct ObjectivesPage {
         return """
             <p>\(text: late) of \(text: points.count) took longer than the plan allows.</p>\
             \(Curve(points: points, limit: history.objectives.rto, isDaily: false).html("How long each recovery took"))\
-            <p class="soft">From the first bad sign, or the order, until the region was healthy.</p>\
+            <p class="soft">From the first symptom, or the command, until the region was healthy.</p>\
             <details><summary>Figures</summary>\(HTML.table(["Execution", "Began", "Where", "Took"], rows))</details>
             """
     }

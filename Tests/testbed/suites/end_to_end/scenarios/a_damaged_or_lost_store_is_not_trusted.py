@@ -56,7 +56,7 @@ def a_damaged_journal_is_refused_and_saved(world: World) -> None:
 def a_backup_proves_itself(world: World) -> Path:
     """Without any controller."""
     tool, backup = world.cluster.tool, world.directory / "control-plane.backup"
-    world.operate("backup", backup).must_be(DONE, "is good")
+    world.operate("backup", backup).must_be(DONE, "is valid")
     tool.try_offline("backup", "verify", backup).must_be(DONE, "controllers: c1")
     world.operate("backup", backup).must_be(FAILED, "exists")
     damaged = world.directory / "damaged.backup"

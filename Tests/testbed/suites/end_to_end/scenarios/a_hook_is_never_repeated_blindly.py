@@ -72,7 +72,7 @@ def a_failed_one_waits_for_an_operator_who_retries_or_skips_it(world: World, cop
     execution = world.record("execution.started")["id"]
     failed = world.step(execution, "warm")
     expect(failed["state"] == "failed" and "exit code 7" in failed["reason"], f"the failure says why: {failed}")
-    world.record("notification.delivered", matches=lambda one: "warm needs a person" in one["title"])
+    world.record("notification.delivered", matches=lambda one: "warm needs an operator" in one["title"])
     expect(world.names.answer.addresses == [EAST.address], "what needs the failed step has not begun")
 
     world.order("executions", "retry", execution, "dns").must_be(REFUSED, "only one that failed or is in doubt")

@@ -185,7 +185,7 @@ def a_revoked_agent_is_shut_out_and_a_renewed_one_is_not(world: World) -> None:
     world.wait_for("the revoked agent to be gone", lambda: not is_connected(world, "west-2"))
     world.wait_for("the renewed agent to be back", lambda: is_connected(world, "west-1"))
     world.wait_for("the revoked one to be turned away", lambda: [
-        at for at in world.cluster.units.said(CONTROLLER, "a peer was not let in") if at > revoked])
+        at for at in world.cluster.units.said(CONTROLLER, "a peer was rejected") if at > revoked])
     expect(not is_connected(world, "west-2"), "the revoked agent stays out")
     dropped = {region for region, _ in before - connections()}
     expect(dropped == {WEST.name}, f"no other connection is dropped: {dropped}")

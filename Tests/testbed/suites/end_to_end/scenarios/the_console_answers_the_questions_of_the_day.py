@@ -122,7 +122,7 @@ def an_action_is_done_and_the_journal_has_it(world: World, browser: Browser) -> 
 
 def a_region_opens_to_what_is_not_well(world: World, browser: Browser) -> None:
     browser.press("Agents")
-    browser.read("agents are well", "h1")
+    browser.read("agents are healthy", "h1")
     agent = WITNESS.agents[0]
     world.cluster.units.kill(agent)
     browser.press("1 silent")

@@ -172,7 +172,7 @@ def the_failback_needs_no_script(world: World, browser: Browser) -> None:
     inside(EAST, world.cluster.binaries / "holdfast-agent", "database", "rejoin", "main", "--config",
            world.directory / f"{EAST.agents[0]}.yaml")
     world.wait_until_movable()
-    browser.read("Dry run: it can go")
+    browser.read("Dry run: it is allowed")
     expect(browser.script("return document.querySelector('label input').value") == "half a reason", "what was typed stays")
     console, plain = Console(world), Browser(world, has_scripts=False)
     plain.open(console.address)
@@ -216,5 +216,5 @@ def a_page_without_its_console_says_so(world: World, console: Console, browser: 
     browser.open(f"{console.overview}incidents/INC-1")
     browser.control("Add the note")
     expect(console.program.stop() == 0, "the console ends with 0")
-    browser.read("No news for", ".alarm")
+    browser.read("No update for", ".alarm")
     expect(not browser.script("return document.querySelector('button:enabled')"), "nothing can be pressed")

@@ -55,7 +55,7 @@ def a_dead_member_is_paged_and_resolved(lab: Lab, pager: Pager) -> None:
     expect(states == {EAST.name: "healthy", WEST.name: "healthy", WITNESS.name: "unreachable"}, f"controllers shows it: {states}")
     lab.wait_for("the page", lambda: pager.find(words))
     lab.units.start(lab.etcd.name(WITNESS))
-    lab.wait_for("its resolution", lambda: pager.find("every member of etcd works"))
+    lab.wait_for("its resolution", lambda: pager.find("every etcd member is healthy"))
     wait_until_ready(lab)
 
 

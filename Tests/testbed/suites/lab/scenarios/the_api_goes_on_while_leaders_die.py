@@ -55,7 +55,7 @@ def all_is_answered_and_each_command_is_done_once(lab, caller, browser):
         began, leader = time.monotonic(), lab.wait_for_leader()
         lab.cluster.kill_controller(leader)
         browser.press(("Readiness", "Agents", "Journal")[number % 3])
-        browser.read(("failover", "agents are well", "Journal")[number % 3], "h1")
+        browser.read(("failover", "agents are healthy", "Journal")[number % 3], "h1")
         lab.wait_for_leader(besides=leader)
         lab.cluster.start_controller(leader)
         lab.wait_until_connected()
